@@ -11,13 +11,13 @@ const ADVICE: &str = "install Node.js 18 or later with npm (Debian: `apt install
 fn main() -> io::Result<()> {
     println!("cargo::rerun-if-changed=build.rs");
     let root = Path::new("../..");
-    let out = PathBuf::from(env::var("OUT_DIR").map_err(io::Error::other)?);
+    let out_dir = PathBuf::from(env::var("OUT_DIR").map_err(io::Error::other)?);
     // Cargo puts this file into its own checkouts.
     let is_from_git = root.join(".cargo-ok").exists();
     let is_release = env::var("PROFILE").is_ok_and(|profile| profile == "release");
     let mut names = Vec::new();
     if (is_from_git || is_release) && !root.join("client/web/dist").exists() {
-        match build(&root.join("client"), &out.join("client")) {
+        match build(&root.join("client"), &out_dir.join("client")) {
             Ok(built) => names = built,
             Err(error) => {
                 let is_fatal = is_from_git && cfg!(feature = "required");
@@ -34,7 +34,7 @@ fn main() -> io::Result<()> {
         format!(r#"({name:?}, include_bytes!(concat!("client/web/dist/", {name:?})))"#)
     });
     let rows = rows.collect::<Vec<_>>().join(",\n");
-    fs::write(out.join("files.rs"), format!("[{rows}]"))
+    fs::write(out_dir.join("files.rs"), format!("[{rows}]"))
 }
 
 /// Builds the pages in a copy of their sources, and returns the names of their files.

@@ -62,8 +62,8 @@ where
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let core = Arc::<Core>::from_ref(state);
         let age_ms = confirmed_ms_ago(&core);
-        let is_cache = ["via", "cdn-loop"].map(|name| parts.headers.contains_key(name));
-        if age_ms > MAX_LEADER_AGE_MS && is_cache.contains(&true) {
+        let cache_headers = ["via", "cdn-loop"].map(|name| parts.headers.contains_key(name));
+        if age_ms > MAX_LEADER_AGE_MS && cache_headers.contains(&true) {
             let message = "this node has no leader, and its results may be old; use another node";
             return Err(Problem::unavailable(message));
         }

@@ -190,8 +190,8 @@ impl TryFrom<String> for ZoneName {
     type Error = &'static str;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
-        let is_name = |byte: u8| byte.is_ascii_alphanumeric() || b"/_+-".contains(&byte);
-        if text.is_empty() || text.len() > 64 || !text.bytes().all(is_name) {
+        let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"/_+-".contains(&byte);
+        if text.is_empty() || text.len() > 64 || !text.bytes().all(is_allowed) {
             return Err("a time zone is named as in `America/Chicago`");
         }
         Ok(Self(text))
@@ -361,7 +361,7 @@ impl Config {
             let file = file.to_owned();
             return Err(ConfigError::Contradictory { file, reason });
         }
-        config.resolve(file.parent().unwrap_or_else(|| Path::new("")));
+        config.resolve_paths(file.parent().unwrap_or_else(|| Path::new("")));
         Ok(config)
     }
 
@@ -413,7 +413,7 @@ impl Config {
         None
     }
 
-    fn resolve(&mut self, folder: &Path) {
+    fn resolve_paths(&mut self, folder: &Path) {
         let paths = [
             &mut self.data_dir,
             &mut self.keys.log,
@@ -424,8 +424,8 @@ impl Config {
             &mut self.peers.key,
             &mut self.peers.ca,
         ];
-        let authorities = self.witnesses.iter_mut().filter_map(|it| it.ca.as_mut());
-        let optional = self.keys.passphrase_file.iter_mut().chain(authorities);
+        let ca_files = self.witnesses.iter_mut().filter_map(|it| it.ca.as_mut());
+        let optional = self.keys.passphrase_file.iter_mut().chain(ca_files);
         let optional = optional
             .chain(self.log.trace.iter_mut())
             .chain(self.operations.token_file.iter_mut());

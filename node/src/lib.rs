@@ -81,13 +81,13 @@ pub const VERSION: &str = match option_env!("TALLY_BUILD") {
 
 /// Whether a test started this process with the named fault. Release builds have no such faults. Faults in consensus
 /// and disks are injected by the simulation instead.
-fn is_mutant(name: &str) -> bool {
-    cfg!(debug_assertions) && std::env::var("TALLY_MUTANT").is_ok_and(|named| named == name)
+fn has_test_fault(name: &str) -> bool {
+    cfg!(debug_assertions) && std::env::var("TALLY_MUTANT").is_ok_and(|value| value == name)
 }
 
 /// The build that may or may not take part: [`VERSION`], or another name if a test asks for a node of another build.
 fn build() -> &'static str {
-    if is_mutant("other-build") {
+    if has_test_fault("other-build") {
         "other-build"
     } else {
         VERSION
@@ -141,7 +141,7 @@ pub(crate) struct Core {
     pub(crate) last_minute: LastMinute,
     pub(crate) path_tests: PathTests,
     /// Limits how often bundles are examined.
-    pub(crate) bundles: Throttle,
+    pub(crate) bundle_checks: Throttle,
     /// Cancelled when the node begins to stop: streams end, and submissions are refused.
     pub(crate) draining: CancellationToken,
     /// The error that ends the node, set once.
@@ -160,14 +160,14 @@ pub(crate) struct Core {
     gossip: Mutex<Gossip>,
     observed: Mutex<Observations>,
     /// Whether a manifest of this node's own origin has been active. It never becomes false again.
-    own_origin: AtomicBool,
+    has_own_origin: AtomicBool,
     /// Whether the election is known to have no embargo, or none any more. It never becomes false again.
     is_public: AtomicBool,
     /// Which nodes need not be sent the newest checkpoint at once.
     pub(crate) completions: Completions,
 }
 
-/// Concurrent reads for each kind of caller: a quarter of the threads that may block (`READERS` in `main.rs`), and at
+/// Concurrent reads for each kind of caller: a quarter of the threads that may block (`READER_THREADS` in `main.rs`), and at
 /// most two for each core of a small machine.
 const CONCURRENT_READS: usize = 4;
 
@@ -236,7 +236,7 @@ impl Core {
             awaited_receipts: AwaitedReceipts::default(),
             last_minute: LastMinute::default(),
             path_tests: PathTests::default(),
-            bundles: Throttle::new(),
+            bundle_checks: Throttle::new(),
             draining: CancellationToken::new(),
             fatal: Arc::clone(&disk.fatal),
             lost_directory: Arc::default(),
@@ -248,7 +248,7 @@ impl Core {
             started: Instant::now(),
             gossip: Mutex::new(gossip),
             observed: Mutex::default(),
-            own_origin: AtomicBool::new(false),
+            has_own_origin: AtomicBool::new(false),
             is_public: AtomicBool::new(false),
             completions: Completions::default(),
             whoami,
@@ -292,7 +292,7 @@ impl Core {
 
     /// Like [`Self::read`], for a public caller. It waits until one of the threads for callers is free, so that many
     /// queries cannot take the threads that submissions need.
-    pub(crate) fn read_for_caller<T, F>(
+    pub(crate) fn read_public<T, F>(
         self: &Arc<Self>,
         work: F,
     ) -> BoxFuture<'static, Result<T, ReadError>>
@@ -382,13 +382,14 @@ impl Core {
 
     /// Whether the active manifest has this node's own origin. `None` before there is a manifest.
     fn has_own_manifest(&self) -> Result<Option<bool>, ReadError> {
-        if self.own_origin.load(Ordering::Acquire) {
+        if self.has_own_origin.load(Ordering::Acquire) {
             return Ok(Some(true));
         }
         let active = self.active_manifest_now()?;
-        let own = active.map(|active| active.manifest.origin == self.whoami.origin);
-        self.own_origin.store(own == Some(true), Ordering::Release);
-        Ok(own)
+        let is_own = active.map(|active| active.manifest.origin == self.whoami.origin);
+        self.has_own_origin
+            .store(is_own == Some(true), Ordering::Release);
+        Ok(is_own)
     }
 
     /// Whether this cluster has begun: the active manifest has this node's own origin.
@@ -421,8 +422,8 @@ impl Core {
         let accepted = accepted.map_or(0, |index| index.saturating_add(1));
         let (flushed, now) = (self.disk.log.flushed_end(), self.uptime());
         let since = self.observed().unflushed.update(accepted, flushed, now);
-        let log = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
-        log.max(self.disk.cosigner.flushing_for())
+        let log_stall = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
+        log_stall.max(self.disk.cosigner.flushing_for())
     }
 
     /// Whether this node belongs to a cluster.
@@ -433,10 +434,10 @@ impl Core {
 
     /// The other members, with their addresses.
     pub(crate) fn other_members(&self) -> Vec<(u64, replica::PeerNode)> {
-        let own = self.whoami.ordinal;
+        let own_id = self.whoami.ordinal;
         self.replica.read_status(|status| {
             let nodes = status.members.nodes.iter();
-            let others = nodes.filter(|(peer, _)| **peer != own);
+            let others = nodes.filter(|(peer, _)| **peer != own_id);
             others.map(|(peer, node)| (*peer, node.clone())).collect()
         })
     }

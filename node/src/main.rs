@@ -63,10 +63,10 @@ A message on standard error says what to do.";
 const BASE_LOG_FILTER: &str = "openraft=error";
 
 /// Threads that serve calls. Small machines have two cores, and each thread costs memory.
-const WORKERS: usize = 2;
+const WORKER_THREADS: usize = 2;
 
 /// Threads for reads of the database.
-const READERS: usize = 16;
+const READER_THREADS: usize = 16;
 
 /// How long the last threads may take to end. The process waits for them: a thread that still reads the database
 /// during process exit aborts the process.
@@ -81,7 +81,7 @@ fn main() -> ExitCode {
             return if asked_for_help {
                 ExitCode::SUCCESS
             } else {
-                ExitCode::from(USAGE)
+                ExitCode::from(USAGE_EXIT_CODE)
             };
         }
     };
@@ -102,15 +102,15 @@ fn main() -> ExitCode {
 
 /// Tells a kept program how many programs ran before it in this process. Two are enough for a freeze that is lifted
 /// while the node starts. The limit ends a loop between programs that exclude each other.
-const PROGRAMS_BEFORE: &str = "TALLY_NODE_PROGRAMS_BEFORE";
-const MAX_PROGRAMS: u32 = 2;
+const EXEC_COUNT_VAR: &str = "TALLY_NODE_PROGRAMS_BEFORE";
+const MAX_EXECS: u32 = 2;
 
 /// Replaces this process with the kept program of an allowed build. Returns if there is none.
 fn run_allowed_build(installed: &str, allowed: &[String]) {
-    let before = std::env::var(PROGRAMS_BEFORE).ok();
-    let before: u32 = before.and_then(|count| count.parse().ok()).unwrap_or(0);
+    let exec_count = std::env::var(EXEC_COUNT_VAR).ok();
+    let exec_count: u32 = exec_count.and_then(|count| count.parse().ok()).unwrap_or(0);
     let saved = SavedBuilds::for_this_program().and_then(|saved| saved.program_of(allowed));
-    let Some(program) = saved.filter(|_| before < MAX_PROGRAMS) else {
+    let Some(program) = saved.filter(|_| exec_count < MAX_EXECS) else {
         return;
     };
     let message = format!(
@@ -123,7 +123,7 @@ fn run_allowed_build(installed: &str, allowed: &[String]) {
     let exec_error = Command::new(&program)
         .arg0("tally-node")
         .args(std::env::args_os().skip(1))
-        .env(PROGRAMS_BEFORE, before.saturating_add(1).to_string())
+        .env(EXEC_COUNT_VAR, exec_count.saturating_add(1).to_string())
         .exec();
     print_error(
         Priority::Error,
@@ -147,7 +147,7 @@ fn print_error(priority: Priority, text: &str) {
 }
 
 /// `EX_USAGE` of `sysexits.h`.
-const USAGE: u8 = 64;
+const USAGE_EXIT_CODE: u8 = 64;
 
 fn run(options: &Options) -> Result<(), StartError> {
     let mut config = Config::load(&options.config)?;
@@ -159,12 +159,12 @@ fn run(options: &Options) -> Result<(), StartError> {
         return node::check(&config);
     }
     let runtime = tokio::runtime::Builder::new_multi_thread()
-        .worker_threads(WORKERS)
-        .max_blocking_threads(READERS)
+        .worker_threads(WORKER_THREADS)
+        .max_blocking_threads(READER_THREADS)
         .enable_all()
         .build()
         .map_err(|error| system_error("start the runtime", error))?;
-    let traces = runtime.block_on(async { traces(&config) })?;
+    let traces = runtime.block_on(async { start_traces(&config) })?;
     let stdout = QueuedOutput::start(std::io::stdout());
     let stdout = stdout.map_err(|error| system_error("start logging", error))?;
     let format = config.log.format.into();
@@ -189,11 +189,11 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), StartEr
     let node = Node::start(config, Parts::for_this_machine()?).await?;
     service_manager::notify_ready();
     let mut reporting = Box::pin(service_manager::report(&node));
-    let failed = loop {
+    let failure = loop {
         tokio::select! {
             _ = terminate.recv() => break None,
             _ = interrupt.recv() => break None,
-            () = next(&mut reload) => {
+            () = next_signal(&mut reload) => {
                 reload_level();
                 node.reload();
             }
@@ -204,7 +204,7 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), StartEr
     };
     drop(reporting);
     service_manager::notify_stopping();
-    if let Some(error) = failed {
+    if let Some(error) = failure {
         node.abandon().await;
         return Err(error);
     }
@@ -213,7 +213,7 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), StartEr
 }
 
 /// Starts sending traces to the configured collector, if there is one.
-fn traces(config: &Config) -> Result<Option<Traces>, StartError> {
+fn start_traces(config: &Config) -> Result<Option<Traces>, StartError> {
     let collector = config.log.collector.as_ref();
     let traces = collector.map(|url| Traces::start(url.as_str(), &config.id, node::VERSION));
     let traces = traces.transpose();
@@ -237,7 +237,7 @@ fn set_level(levels: &Levels, file: &Path) {
 }
 
 /// Waits for the next signal. It stays pending for ever if the stream of signals has ended.
-async fn next(signal: &mut Signal) {
+async fn next_signal(signal: &mut Signal) {
     if signal.recv().await.is_none() {
         std::future::pending::<()>().await;
     }

@@ -41,7 +41,7 @@ struct Blockers {
     is_needed: bool,
     is_saving: bool,
     /// The term of the last saved vote, and when it was on disk.
-    saved: Option<(u64, Instant)>,
+    last_vote: Option<(u64, Instant)>,
     /// How many terms in a row have failed before that one.
     failed_rounds: u32,
     /// How long this node stands back after that vote.
@@ -70,7 +70,7 @@ impl Candidacy {
     }
 
     #[cfg(test)]
-    pub(crate) fn bar(&self) {
+    pub(crate) fn mark_torn(&self) {
         self.blockers.send_modify(|it| it.is_torn = true);
     }
 
@@ -86,15 +86,15 @@ impl Candidacy {
         let saved = saving.await;
         self.blockers.send_modify(|it| {
             let min_term = self.config.election_max.saturating_mul(MIN_TERM_TIMEOUTS);
-            it.failed_rounds = match it.saved {
-                Some((last, _)) if last == term => it.failed_rounds,
+            it.failed_rounds = match it.last_vote {
+                Some((last_term, _)) if last_term == term => it.failed_rounds,
                 Some((_, at)) if start < at + it.pause + min_term => {
                     it.failed_rounds.saturating_add(1)
                 }
                 Some(_) | None => 0,
             };
-            it.pause = pause(&self.config, start.elapsed(), it.failed_rounds);
-            (it.is_saving, it.saved) = (false, Some((term, Instant::now())));
+            it.pause = pause_after_vote(&self.config, start.elapsed(), it.failed_rounds);
+            (it.is_saving, it.last_vote) = (false, Some((term, Instant::now())));
         });
         saved
     }
@@ -104,7 +104,7 @@ impl Candidacy {
         let mut blockers = self.blockers.subscribe();
         loop {
             let current = *blockers.borrow_and_update();
-            let resume_at = current.saved.map(|(_, at)| at + current.pause);
+            let resume_at = current.last_vote.map(|(_, at)| at + current.pause);
             let resume_at = resume_at.filter(|resume_at| *resume_at > Instant::now());
             let is_barred =
                 current.is_torn || (current.is_drained && !current.is_needed) || current.is_saving;
@@ -121,14 +121,14 @@ impl Candidacy {
 }
 
 /// How long a node stands back after a vote whose flush took `flush`.
-fn pause(config: &ReplicaConfig, flush: Duration, failed_rounds: u32) -> Duration {
+fn pause_after_vote(config: &ReplicaConfig, flush: Duration, failed_rounds: u32) -> Duration {
     // The other node flushes twice. If that takes longer than a lease, the new leader begins with one
     // silence.
     let silence = config.quorum_loss_probe.unwrap_or_default() + config.election_max;
-    let for_disks = flush.saturating_mul(2) + flush.saturating_mul(4).min(silence);
+    let disk_pause = flush.saturating_mul(2) + flush.saturating_mul(4).min(silence);
     let rounds = 2_u32.saturating_pow(failed_rounds).saturating_sub(1);
-    let for_rounds = config.election_min.saturating_mul(rounds.min(MAX_BACKOFF));
-    (for_disks + for_rounds).min(config.vote_deadline)
+    let backoff = config.election_min.saturating_mul(rounds.min(MAX_BACKOFF));
+    (disk_pause + backoff).min(config.vote_deadline)
 }
 
 #[cfg(test)]
@@ -138,8 +138,9 @@ mod tests {
     #[test]
     fn pause_grows_with_flushes_and_failed_rounds_up_to_a_limit() {
         let config = ReplicaConfig::new(1, 0);
-        let after =
-            |flush, rounds| pause(&config, Duration::from_millis(flush), rounds).as_millis();
+        let after = |flush, rounds| {
+            pause_after_vote(&config, Duration::from_millis(flush), rounds).as_millis()
+        };
         assert_eq!(
             [0, 1, 2, 3, 40].map(|rounds| after(5, rounds)),
             [30, 150, 390, 870, 990]

@@ -106,13 +106,13 @@ impl<S: State> Replica<S> {
         retain: bool,
     ) -> Result<(), Error> {
         let raft = &self.inner.raft;
-        let found = *raft.metrics().borrow_watched().membership_config.log_id();
-        let overtaken = |found: Option<u64>| Error::Overtaken {
+        let current = *raft.metrics().borrow_watched().membership_config.log_id();
+        let overtaken = |current: Option<u64>| Error::Overtaken {
             expected,
-            found: found.unwrap_or_default(),
+            found: current.unwrap_or_default(),
         };
-        let Some(position) = found.filter(|found| found.index == expected) else {
-            return Err(overtaken(found.map(|found| found.index)));
+        let Some(position) = current.filter(|current| current.index == expected) else {
+            return Err(overtaken(current.map(|current| current.index)));
         };
         let guard = Precondition::LastMembershipLogId {
             last_membership_log_id: Some(position),
@@ -152,12 +152,12 @@ impl<S: State> Replica<S> {
     /// that, it may not change the members.
     async fn wait_for_first_commit(&self) {
         let mut metrics = self.inner.raft.metrics();
-        let committed_once = metrics.wait_until(|metrics| {
+        let first_commit = metrics.wait_until(|metrics| {
             let committed = metrics.local_committed.map(|it| it.leader_id);
             metrics.state != ServerState::Leader || committed == Some(metrics.vote.leader_id)
         });
         // If consensus has ended, the change says so.
-        drop(committed_once.await);
+        drop(first_commit.await);
     }
 
     /// The status, if this node leads.

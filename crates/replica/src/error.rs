@@ -8,7 +8,7 @@ use std::fmt::Display;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
     /// This node does not lead, so nothing was proposed. Call the node in `hint`, once.
-    #[error("this node does not lead; {}", leader(*.hint))]
+    #[error("this node does not lead; {}", leader_text(*.hint))]
     NotLeader {
         /// The ordinal of the node that leads, as far as this one knows.
         hint: Option<u64>,
@@ -46,7 +46,7 @@ pub enum Error {
     },
 }
 
-fn leader(hint: Option<u64>) -> String {
+fn leader_text(hint: Option<u64>) -> String {
     hint.map_or_else(
         || "no leader is known".to_owned(),
         |ordinal| format!("node {ordinal} does"),

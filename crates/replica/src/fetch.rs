@@ -47,15 +47,15 @@ pub async fn fetch_missing_state<L: Log, S: State, T: Transport>(
     let Some(needed) = missing_entry(log, &**state)? else {
         return Ok(None);
     };
-    let others = other_members(log, config.ordinal)?;
-    let others = others.ok_or_else(|| Error::Invalid {
+    let peers = other_members(log, config.ordinal)?;
+    let peers = peers.ok_or_else(|| Error::Invalid {
         what: format!(
             "it ends before the log begins, which is after index {}, and the log names no members \
              to fetch a snapshot from",
             needed.index
         ),
     })?;
-    for (ordinal, node) in others {
+    for (ordinal, node) in peers {
         let peer = transport.peer(ordinal, &node, Lane::Bulk);
         match fetch(config, log, state, &peer, needed).await {
             Ok(last) => {
@@ -71,16 +71,16 @@ pub async fn fetch_missing_state<L: Log, S: State, T: Transport>(
     })
 }
 
-/// The members other than `own`, as saved in the log, for calls before consensus runs. `None` if
+/// The members other than `own_id`, as saved in the log, for calls before consensus runs. `None` if
 /// the log has saved no members.
-pub fn other_members<L: Log>(log: &L, own: u64) -> Result<Option<Vec<(u64, PeerNode)>>, Error> {
+pub fn other_members<L: Log>(log: &L, own_id: u64) -> Result<Option<Vec<(u64, PeerNode)>>, Error> {
     let Some(members) = log.fact(Fact::Members).map_err(Error::fatal)? else {
         return Ok(None);
     };
     let members = wire::members_from_bytes(members).map_err(Error::fatal)?;
-    let others = members.nodes().filter(|(ordinal, _)| **ordinal != own);
+    let peers = members.nodes().filter(|(ordinal, _)| **ordinal != own_id);
     Ok(Some(
-        others
+        peers
             .map(|(ordinal, node)| (*ordinal, node.clone()))
             .collect(),
     ))
@@ -191,14 +191,14 @@ pub(crate) async fn save_members<S: State, L: Log>(raft: Raft<S>, log: Arc<L>) {
     let mut last_log_id = None;
     let mut saved = log.fact(Fact::Members).ok().flatten();
     loop {
-        let changed = {
+        let new_members = {
             let metrics = metrics.borrow_watched();
             let current = &metrics.membership_config;
-            let new = *current.log_id() != last_log_id;
+            let is_new = *current.log_id() != last_log_id;
             last_log_id = *current.log_id();
-            new.then(|| wire::members_to_bytes(current.membership()))
+            is_new.then(|| wire::members_to_bytes(current.membership()))
         };
-        if let Some(members) = changed
+        if let Some(members) = new_members
             && saved.as_ref() != Some(&members)
         {
             // A failed write ends the node, which logs the error.

@@ -18,7 +18,7 @@ struct Flushes {
     /// When each unfinished flush began.
     pending: VecDeque<Instant>,
     /// How long the last two flushes took.
-    finished: [Duration; 2],
+    durations: [Duration; 2],
     /// When the last flush ended.
     last_end: Option<Instant>,
 }
@@ -32,22 +32,22 @@ impl FlushTimes {
     pub(crate) fn end(&self) {
         let mut flushes = self.lock();
         let duration = flushes.pending.pop_front().map(|start| start.elapsed());
-        let [_, last] = flushes.finished;
-        flushes.finished = [last, duration.unwrap_or_default()];
+        let [_, last] = flushes.durations;
+        flushes.durations = [last, duration.unwrap_or_default()];
         flushes.last_end = Some(Instant::now());
     }
 
-    /// How long the oldest unfinished flush has waited, or the [usual](Self::usual) time if that is
+    /// How long the oldest unfinished flush has waited, or the [typical](Self::typical) time if that is
     /// longer.
     pub(crate) fn delay(&self) -> Duration {
         let waiting = self.lock().pending.front().map(Instant::elapsed);
-        waiting.unwrap_or_default().max(self.usual())
+        waiting.unwrap_or_default().max(self.typical())
     }
 
     /// How long the quicker of the last two flushes took, so that a single slow one does not count.
-    pub(crate) fn usual(&self) -> Duration {
+    pub(crate) fn typical(&self) -> Duration {
         let flushes = self.lock();
-        let [earlier, last] = flushes.finished;
+        let [earlier, last] = flushes.durations;
         let last_end = flushes
             .last_end
             .filter(|last_end| last_end.elapsed() < MAX_AGE);

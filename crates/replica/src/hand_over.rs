@@ -42,7 +42,7 @@ impl<S: State> Replica<S> {
             )
         };
         let problem = obstacle(&links, status.ordinal, target).map(str::to_owned);
-        match problem.or_else(|| (!self.is_quick(&links, target)).then(slow_message)) {
+        match problem.or_else(|| (!self.has_fast_disk(&links, target)).then(slow_message)) {
             None => self.hand_over(target, status.term).await,
             Some(problem) => {
                 let member = status.members.nodes.get(&target);
@@ -82,35 +82,35 @@ impl<S: State> Replica<S> {
     /// The newest leader of a later term. A node with a stalled disk cannot save the new vote, so it
     /// learns this only from the probes.
     fn leader_after(&self, term: u64) -> Option<u64> {
-        let (own, links) = (
+        let (own_vote, links) = (
             self.inner.raft.metrics().borrow_watched().vote,
             self.links(),
         );
         let is_later = |vote: &Vote| vote.committed && vote.leader_id.term > term;
-        let later = links.votes().chain([own]).filter(is_later);
-        Some(later.map(|vote| vote.leader_id).max()?.node_id)
+        let later_votes = links.votes().chain([own_vote]).filter(is_later);
+        Some(later_votes.map(|vote| vote.leader_id).max()?.node_id)
     }
 
     /// Among the voters that answer and can lead: one that was not deposed last, then one with a quick
     /// disk, then the one with the longest log, then the one that answered last.
     fn successor(&self, status: &ReplicaStatus) -> Option<u64> {
-        let (links, own) = (self.links(), status.ordinal);
+        let (links, own_id) = (self.links(), status.ordinal);
         let max_wait = self.inner.config.probe_period.as_millis();
         let voters = status.members.voters.iter().copied();
         let candidates =
-            voters.filter(|voter| *voter != own && obstacle(&links, own, *voter).is_none());
+            voters.filter(|voter| *voter != own_id && obstacle(&links, own_id, *voter).is_none());
         let ranked = candidates.filter_map(|voter| {
             let matched = status.matched.get(&voter).copied().flatten()?;
             let silence_ms = status.answered_ms_ago.get(&voter).copied().flatten()?;
             let is_trusted = self.inner.waits.last_deposed() != Some(voter);
-            let is_quick = self.is_quick(&links, voter);
-            let rank = (is_trusted, is_quick, matched, Reverse(silence_ms));
+            let has_fast_disk = self.has_fast_disk(&links, voter);
+            let rank = (is_trusted, has_fast_disk, matched, Reverse(silence_ms));
             (u128::from(silence_ms) <= max_wait).then_some((rank, voter))
         });
         ranked.max().map(|(_, voter)| voter)
     }
 
-    fn is_quick(&self, links: &LinkMap, node: u64) -> bool {
+    fn has_fast_disk(&self, links: &LinkMap, node: u64) -> bool {
         links.flush(node) < self.inner.config.election_min
     }
 }

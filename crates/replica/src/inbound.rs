@@ -98,12 +98,12 @@ impl<S: State> Inbound<S> {
         from: u64,
         request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, RefusedMessage> {
-        let request = wire::vote_request_in(request, || self.own_vote()).map_err(unreadable)?;
+        let request = wire::decode_vote_request(request, || self.own_vote()).map_err(unreadable)?;
         self.check_candidate(from, &request.vote)?;
         self.check_links(&request.vote)?;
         let answer = self.seeds.scope(self.raft.vote(request)).await;
         let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
-        Ok(wire::vote_response_out(&answer))
+        Ok(wire::encode_vote_response(&answer))
     }
 
     /// Handles a pre-vote request: whether this node would vote for the caller.
@@ -112,21 +112,21 @@ impl<S: State> Inbound<S> {
         from: u64,
         request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, RefusedMessage> {
-        let request = wire::vote_request_in(request, || self.own_vote()).map_err(unreadable)?;
+        let request = wire::decode_vote_request(request, || self.own_vote()).map_err(unreadable)?;
         self.check_candidate(from, &request.vote)?;
         let answer = self.seeds.scope(self.raft.pre_vote(request)).await;
         let mut answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         // The caller still gets an answer, because a node with a torn log needs it before it can be probed.
         answer.vote_granted &= !self.links.ignores(from);
-        Ok(wire::vote_response_out(&answer))
+        Ok(wire::encode_vote_response(&answer))
     }
 
     /// Handles a probe, and answers with this node's report.
     pub fn probe(&self, from: u64, report: raft::LinkReport) -> raft::LinkReport {
         if from != self.ordinal {
-            self.links.record_probe(from, wire::report_in(report));
+            self.links.record_probe(from, wire::decode_report(report));
         }
-        links::message(&self.links, &self.raft)
+        links::own_probe(&self.links, &self.raft)
     }
 
     /// Refuses a leader or candidate that is cut off or deposed. One that was already replaced is let
@@ -187,7 +187,7 @@ impl<S: State> Inbound<S> {
             })
             .take_while(|request| futures::future::ready(request.is_some()))
             .filter_map(futures::future::ready);
-        let last = stream::once(async move {
+        let final_error = stream::once(async move {
             refused
                 .lock()
                 .unwrap_or_else(PoisonError::into_inner)
@@ -195,7 +195,7 @@ impl<S: State> Inbound<S> {
                 .map(Err)
         });
         self.answers(checked)
-            .chain(last.filter_map(futures::future::ready))
+            .chain(final_error.filter_map(futures::future::ready))
             .boxed()
     }
 
@@ -239,7 +239,7 @@ impl<S: State> Inbound<S> {
         let open_stream = self.seeds.scope(open_stream);
         stream::once(open_stream).flatten().map(|answer| {
             answer
-                .map(|answer| wire::appended_out(&answer))
+                .map(|answer| wire::encode_appended(&answer))
                 .map_err(|_| RefusedMessage::Stopped)
         })
     }
@@ -251,7 +251,7 @@ impl<S: State> Inbound<S> {
         from: u64,
         request: raft::TransferLeaderRequest,
     ) -> Result<raft::TransferLeaderResponse, RefusedMessage> {
-        let request = wire::transfer_in(request).map_err(unreadable)?;
+        let request = wire::decode_transfer(request).map_err(unreadable)?;
         let vote = request.from_leader();
         if from == self.ordinal || !vote.committed || vote.leader_id.node_id != from {
             return Err(RefusedMessage::Invalid(
@@ -261,7 +261,7 @@ impl<S: State> Inbound<S> {
         let offer = self.raft.handle_transfer_leader(request);
         let answer = self.seeds.scope(offer).await;
         let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
-        Ok(wire::transferred_out(answer))
+        Ok(wire::encode_transferred(answer))
     }
 }
 
@@ -272,7 +272,7 @@ fn unreadable(error: Unreadable) -> RefusedMessage {
 /// Checks an append request: the leader's own vote, entries without a gap that continue `previous`,
 /// none of a later leader, each with a valid payload.
 fn check_append(from: u64, request: raft::AppendRequest) -> Result<AppendEntries, RefusedMessage> {
-    let request = wire::append_in(request).map_err(unreadable)?;
+    let request = wire::decode_append(request).map_err(unreadable)?;
     let leader = request.vote.leader_id;
     if !request.vote.committed || leader.node_id != from {
         return Err(RefusedMessage::Invalid(
@@ -364,7 +364,7 @@ mod tests {
     }
 
     fn sent(request: AppendEntries) -> raft::AppendRequest {
-        wire::append_out(request)
+        wire::encode_append(request)
     }
 
     #[test]

@@ -360,17 +360,17 @@ impl<S: State> Replica<S> {
         self.inner.seeds.scope(call).await.map_err(Error::fatal)
     }
 
-    /// Requests the removal of log entries up to and including `upto`, as far as the last snapshot
+    /// Requests the removal of log entries up to and including `last_index`, as far as the last snapshot
     /// covers them. A leader keeps entries that another node still lacks; a follower does not.
-    pub async fn cut_log(&self, upto: u64) -> Result<(), Error> {
+    pub async fn cut_log(&self, last_index: u64) -> Result<(), Error> {
         let trigger = self.inner.raft.trigger();
-        let call = trigger.purge_log(upto);
+        let call = trigger.purge_log(last_index);
         self.inner.seeds.scope(call).await.map_err(Error::fatal)
     }
 
     /// How long a flush of the log has lately taken; zero if there was none.
     pub fn flush_time(&self) -> Duration {
-        self.inner.links.flushes.usual()
+        self.inner.links.flushes.typical()
     }
 
     /// The links between the members, as far as this node knows them.

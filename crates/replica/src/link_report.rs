@@ -6,7 +6,7 @@ use std::time::Duration;
 use crate::types::Vote;
 
 /// A node whose disk takes this long for a flush cannot be counted on to vote or to store entries.
-pub(crate) const STALLED: Duration = Duration::from_secs(3);
+pub(crate) const STALL_LIMIT: Duration = Duration::from_secs(3);
 
 /// What one node knows first-hand. A node of an earlier release counts as one with an empty report.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -38,6 +38,6 @@ pub(crate) struct WorkReport {
 impl Report {
     /// Whether the sender votes and stores entries.
     pub(crate) fn is_able(&self) -> bool {
-        !self.is_torn && self.flush < STALLED
+        !self.is_torn && self.flush < STALL_LIMIT
     }
 }

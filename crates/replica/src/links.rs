@@ -19,7 +19,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
 pub use self::map::LinkMap;
-pub(crate) use self::probes::{message, run};
+pub(crate) use self::probes::{own_probe, run};
 use crate::config::ReplicaConfig;
 use crate::flush_times::FlushTimes;
 use crate::link_report::{Report, WorkReport};
@@ -37,14 +37,14 @@ pub(crate) struct Links {
     period: Duration,
     pub(crate) flushes: Arc<FlushTimes>,
     torn_log: Arc<TornLogRecovery>,
-    record: Mutex<Record>,
+    state: Mutex<LinkState>,
     map: watch::Sender<Arc<LinkMap>>,
     /// Wakes the probes before their time.
     wakeup: watch::Sender<()>,
 }
 
 #[derive(Debug, Default)]
-struct Record {
+struct LinkState {
     membership: Membership,
     /// How many probes in a row have failed, for each member whose last probe did.
     failures: BTreeMap<u64, u32>,
@@ -66,7 +66,7 @@ impl Links {
             period: config.probe_period,
             flushes,
             torn_log,
-            record: Mutex::default(),
+            state: Mutex::default(),
             map: watch::Sender::default(),
             wakeup: watch::Sender::default(),
         }
@@ -84,8 +84,8 @@ impl Links {
 
     /// Records a probe from `node`.
     pub(crate) fn record_probe(&self, node: u64, report: Report) {
-        self.update(|record| {
-            record.peer_reports.insert(node, (report, Instant::now()));
+        self.update(|state| {
+            state.peer_reports.insert(node, (report, Instant::now()));
         });
         // The node may have been restarted or repaired.
         if self.is_unreached(node) {
@@ -96,11 +96,11 @@ impl Links {
     /// Tells the others about this node's work. If no such call follows in time, the threads that do the work have
     /// stopped, and this node counts as unfit.
     pub(crate) fn set_work(&self, work: WorkReport) {
-        self.update(|record| record.work = Some((work, Instant::now())));
+        self.update(|state| state.work = Some((work, Instant::now())));
     }
 
     pub(crate) fn set_drained(&self, is_drained: bool) {
-        self.update(|record| record.is_drained = is_drained);
+        self.update(|state| state.is_drained = is_drained);
     }
 
     /// Waits at most one period for `node` to say that it is fit. An order to resume may have just reached it.
@@ -110,24 +110,24 @@ impl Links {
     }
 
     fn record_answer(&self, node: u64, report: Report) {
-        self.update(|record| {
-            record.failures.remove(&node);
-            record.peer_reports.insert(node, (report, Instant::now()));
+        self.update(|state| {
+            state.failures.remove(&node);
+            state.peer_reports.insert(node, (report, Instant::now()));
         });
     }
 
     fn record_failure(&self, node: u64) {
-        self.update(|record| {
-            let failures = record.failures.entry(node).or_default();
+        self.update(|state| {
+            let failures = state.failures.entry(node).or_default();
             *failures = failures.saturating_add(1);
         });
     }
 
     fn set_membership(&self, membership: &Membership) {
-        self.update(|record| {
+        self.update(|state| {
             let is_member = |node: &u64| membership.get_node(node).is_some();
-            record.failures.retain(|node, _| is_member(node));
-            record.membership = membership.clone();
+            state.failures.retain(|node, _| is_member(node));
+            state.membership = membership.clone();
         });
     }
 
@@ -138,49 +138,46 @@ impl Links {
     }
 
     /// Changes the record and judges it again.
-    fn update(&self, change: impl FnOnce(&mut Record)) {
-        let mut record = self.record.lock().unwrap_or_else(PoisonError::into_inner);
-        change(&mut record);
+    fn update(&self, change: impl FnOnce(&mut LinkState)) {
+        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        change(&mut state);
         let max_age = self.period.saturating_mul(MAX_FAILURES);
-        record
+        state
             .peer_reports
             .retain(|_, (_, at)| at.elapsed() < max_age);
-        let peer_reports = record.peer_reports.iter();
+        let peer_reports = state.peer_reports.iter();
         let mut reports: BTreeMap<_, _> = peer_reports
             .map(|(node, (it, _))| (*node, it.clone()))
             .collect();
-        reports.insert(self.ordinal, self.own_report(&record));
-        let voters = record.membership.get_joint_config().clone();
+        reports.insert(self.ordinal, self.own_report(&state));
+        let voters = state.membership.get_joint_config().clone();
         let map = Arc::new(LinkMap::new(voters, reports));
-        let before = self.map.send_replace(Arc::clone(&map));
+        let old_map = self.map.send_replace(Arc::clone(&map));
         let summary = |map: &LinkMap| {
             let own = map.report(self.ordinal).cloned().unwrap_or_default();
             (own.unreached, own.unreached_by, own.unable, own.work)
         };
-        if summary(&before) != summary(&map) {
+        if summary(&old_map) != summary(&map) {
             self.wakeup.send_replace(());
         }
     }
 
-    fn own_report(&self, record: &Record) -> Report {
-        let unreached = record
-            .failures
-            .iter()
-            .filter(|(_, it)| **it >= MAX_FAILURES);
-        let peer_reports = record.peer_reports.iter();
+    fn own_report(&self, state: &LinkState) -> Report {
+        let unreached = state.failures.iter().filter(|(_, it)| **it >= MAX_FAILURES);
+        let peer_reports = state.peer_reports.iter();
         let unreached_by = peer_reports.filter(|(_, (it, _))| it.unreached.contains(&self.ordinal));
-        let unable = record
+        let unable = state
             .peer_reports
             .iter()
             .filter(|(_, (it, _))| !it.is_able());
-        let mut work = match record.work {
+        let mut work = match state.work {
             Some((_, at)) if at.elapsed() > self.period.saturating_mul(2) => WorkReport {
                 is_unfit: true,
                 ..WorkReport::default()
             },
             work => work.map(|(work, _)| work).unwrap_or_default(),
         };
-        work.is_unfit |= record.is_drained;
+        work.is_unfit |= state.is_drained;
         Report {
             work,
             unable: unable.map(|(node, _)| *node).collect(),

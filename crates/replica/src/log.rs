@@ -96,12 +96,12 @@ impl<L: Log> LogStore<L> {
         let mut entries = Vec::new();
         let mut next = range.start;
         loop {
-            let part = self.entries(next..range.end, self.append_bytes).await?;
-            let Some(last) = part.last() else {
+            let chunk = self.entries(next..range.end, self.append_bytes).await?;
+            let Some(last) = chunk.last() else {
                 return Ok(entries);
             };
             next = last.log_id.index.saturating_add(1);
-            entries.extend(part);
+            entries.extend(chunk);
         }
     }
 }

@@ -37,7 +37,7 @@ pub(crate) struct Machine<S> {
     blocking: BlockingExecutor,
     observer: Arc<dyn Observer>,
     /// Most entries in one step.
-    step: usize,
+    max_entries: usize,
     announce_delay: Duration,
 }
 
@@ -65,7 +65,7 @@ impl<S: State> Machine<S> {
             digests: Arc::default(),
             blocking: config.blocking,
             observer: Arc::clone(&config.observer),
-            step: config.apply_entries.max(1),
+            max_entries: config.apply_entries.max(1),
             announce_delay: config.announce_delay,
         }
     }
@@ -75,7 +75,7 @@ impl<S: State> Machine<S> {
         Arc::clone(&self.digests)
     }
 
-    async fn step(&self, chunk: Vec<EntryResponder<TypeConfig>>) -> io::Result<()> {
+    async fn run_step(&self, chunk: Vec<EntryResponder<TypeConfig>>) -> io::Result<()> {
         let (entries, responders): (Vec<Entry>, Vec<Option<ApplyResponder<TypeConfig>>>) =
             chunk.into_iter().unzip();
         let started = Instant::now();
@@ -225,10 +225,10 @@ impl<S: State> RaftStateMachine<TypeConfig> for Machine<S> {
     where
         Strm: Stream<Item = io::Result<EntryResponder<TypeConfig>>> + Unpin + Send,
     {
-        let mut chunks = entries.ready_chunks(self.step);
+        let mut chunks = entries.ready_chunks(self.max_entries);
         while let Some(chunk) = chunks.next().await {
             let chunk = chunk.into_iter().collect::<io::Result<Vec<_>>>()?;
-            self.step(chunk).await?;
+            self.run_step(chunk).await?;
         }
         Ok(())
     }

@@ -42,7 +42,7 @@ use crate::config::{BlockingExecutor, ReplicaConfig};
 use crate::links::Links;
 use crate::peer_node::PeerNode;
 use crate::seams::{Lane, Peer, PeerFailure, State, Transport};
-use crate::snapshot::{self, Failure};
+use crate::snapshot::{self, ErrorSlot};
 use crate::types::{AppendEntries, Appended, RpcError, Snapshot, TypeConfig, Vote};
 use crate::wire::{self, Unreadable};
 
@@ -181,7 +181,7 @@ impl<P: Peer, S: State> NetVote<TypeConfig> for PeerLink<P, S> {
         _option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
         let (start, limit) = (Instant::now(), self.settings.vote_deadline);
-        let answer = self.control.vote(wire::vote_request_out(&request));
+        let answer = self.control.vote(wire::encode_vote_request(&request));
         let answer = self.with_timeout(limit, RPCTypes::Vote, answer).await?;
         // A process that was suspended takes an answer before it looks at the time. By then the
         // voter may have lost this vote, and a node with a torn log relies on such late votes not
@@ -189,7 +189,7 @@ impl<P: Peer, S: State> NetVote<TypeConfig> for PeerLink<P, S> {
         if start.elapsed() > limit {
             return Err(self.timeout_error(limit, RPCTypes::Vote));
         }
-        wire::vote_response_in(answer).map_err(|error| unreadable(&error))
+        wire::decode_vote_response(answer).map_err(|error| unreadable(&error))
     }
 
     async fn pre_vote(
@@ -197,11 +197,11 @@ impl<P: Peer, S: State> NetVote<TypeConfig> for PeerLink<P, S> {
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
-        let answer = self.control.pre_vote(wire::vote_request_out(&request));
+        let answer = self.control.pre_vote(wire::encode_vote_request(&request));
         let answer = self
             .with_timeout(option.hard_ttl(), RPCTypes::Vote, answer)
             .await?;
-        wire::vote_response_in(answer).map_err(|error| unreadable(&error))
+        wire::decode_vote_response(answer).map_err(|error| unreadable(&error))
     }
 }
 
@@ -212,11 +212,13 @@ impl<P: Peer, S: State> NetTransferLeader<TypeConfig> for PeerLink<P, S> {
         _option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RpcError> {
         let limit = self.settings.vote_deadline;
-        let answer = self.control.transfer_leader(wire::transfer_out(&request));
+        let answer = self
+            .control
+            .transfer_leader(wire::encode_transfer(&request));
         let answer = self
             .with_timeout(limit, RPCTypes::TransferLeader, answer)
             .await?;
-        wire::transferred_in(answer).map_err(|error| unreadable(&error))
+        wire::decode_transferred(answer).map_err(|error| unreadable(&error))
     }
 }
 
@@ -266,7 +268,7 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
     ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
         let header = snapshot::header(Some(&vote), &snapshot.meta);
         let last = snapshot.meta.last_log_id;
-        let failure = Failure::default();
+        let failure = ErrorSlot::default();
         let frames = snapshot::frames(
             header,
             snapshot.snapshot,
@@ -279,11 +281,11 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
             Either::Left((answer, _)) => answer,
             Either::Right((closed, _)) => return Err(closed.into()),
         };
-        let failed = failure
+        let read_error = failure
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
             .take();
-        if let Some(error) = failed {
+        if let Some(error) = read_error {
             // This node's own image cannot be read. That is not the follower's fault, and it is
             // final.
             return Err(StorageError::from_io_error(
@@ -300,7 +302,8 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
                 ))
             })
             .and_then(|answer| {
-                wire::vote_in(answer.vote).map_err(|error| PeerFailure::Broken(error.to_string()))
+                wire::decode_vote(answer.vote)
+                    .map_err(|error| PeerFailure::Broken(error.to_string()))
             })
             .map_err(|error| self.snapshot_error(&error, start.elapsed()))?;
         if let (Some(last), true) = (last, answer == vote) {
@@ -316,10 +319,10 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
 impl<P, S> PeerLink<P, S> {
     /// The error for a snapshot that was not accepted or could not be sent. openraft pauses only
     /// for a node that it considers unreachable, so every failure is reported as that.
-    fn snapshot_error(&self, why: &PeerFailure, took: Duration) -> RpcError {
+    fn snapshot_error(&self, why: &PeerFailure, duration: Duration) -> RpcError {
         match (why, &self.backoff) {
             (PeerFailure::Broken(why), Some(backoff)) => {
-                let pause = backoff.after_refusal(took);
+                let pause = backoff.after_refusal(duration);
                 tracing::warn!(
                     peer = self.follower.ordinal,
                     why,

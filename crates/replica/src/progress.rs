@@ -19,7 +19,7 @@ use tokio::time::{Instant, sleep};
 
 use self::complaint::Complaint;
 use crate::Replica;
-use crate::link_report::{STALLED, WorkReport};
+use crate::link_report::{STALL_LIMIT, WorkReport};
 use crate::seams::State;
 
 /// How often a node checks its work in one period of the probes.
@@ -115,11 +115,11 @@ impl<S: State> Replica<S> {
         let mut leaderless_checks = 0_u32;
         loop {
             let (map, checkpoint) = (links.map(), receipts.checkpoint_size());
-            let (own, leader, term, committed, applied) =
+            let (own_id, leader, term, committed, applied) =
                 self.read_status(|it| (it.ordinal, it.leader, it.term, it.committed, it.applied));
             let is_stalled = committed > applied && applied == last_applied;
             stalled_checks = stalled_checks.saturating_add(1) * u32::from(is_stalled);
-            let is_leaderless = leader.is_none_or(|leader| !map.is_whole(own, leader));
+            let is_leaderless = leader.is_none_or(|leader| !map.is_whole(own_id, leader));
             leaderless_checks = leaderless_checks.saturating_add(1) * u32::from(is_leaderless);
             let has_waiting_leaves = Some(self.applied_watch().borrow().tree_size) > checkpoint;
             let has_progress = checkpoint.is_none()
@@ -136,12 +136,12 @@ impl<S: State> Replica<S> {
                 complaint.waiting_since.get_or_insert_with(Instant::now);
             }
             // A node that is cut off or cannot apply does not know whether the leader works.
-            if is_stalled || map.is_cut_off(own) {
+            if is_stalled || map.is_cut_off(own_id) {
                 complaint.restart();
             }
-            let max_wait = (period + links.flushes.delay().min(STALLED)) * WAIT_PERIODS;
-            let leader = leader.filter(|leader| *leader != own);
-            complaint.count(
+            let max_wait = (period + links.flushes.delay().min(STALL_LIMIT)) * WAIT_PERIODS;
+            let leader = leader.filter(|leader| *leader != own_id);
+            complaint.advance(
                 period / CHECKS_PER_PERIOD,
                 max_wait,
                 (leader, term),
@@ -173,9 +173,9 @@ impl<S: State> Replica<S> {
             if !waits.needs_test.load(Relaxed) {
                 continue;
             }
-            let replaced = self.until_leader_after(self.read_status(|status| status.term));
-            let (testing, replaced) = (pin!(receipts.test_leader()), pin!(replaced));
-            if let Either::Left((true, _)) = select(testing, replaced).await {
+            let new_leader = self.until_leader_after(self.read_status(|status| status.term));
+            let (testing, new_leader) = (pin!(receipts.test_leader()), pin!(new_leader));
+            if let Either::Left((true, _)) = select(testing, new_leader).await {
                 waits.has_passed_test.store(true, Relaxed);
                 sleep(period).await;
                 waits.has_passed_test.store(false, Relaxed);

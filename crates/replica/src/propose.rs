@@ -21,9 +21,9 @@ type WriteResult =
 
 /// Extends the deadline of a command with this many bytes by three seconds for each whole MiB. The manifest of a large
 /// election takes seconds to apply. If it were proposed again meanwhile, its copies would delay the heartbeats.
-pub fn deadline_for(bytes: usize, usual: Duration) -> Duration {
+pub fn deadline_for(bytes: usize, base: Duration) -> Duration {
     let mebibytes = u32::try_from(bytes >> 20).unwrap_or(u32::MAX);
-    usual.saturating_add(Duration::from_secs(3).saturating_mul(mebibytes))
+    base.saturating_add(Duration::from_secs(3).saturating_mul(mebibytes))
 }
 
 impl<S: State> Replica<S> {
@@ -109,13 +109,13 @@ impl<S: State> Replica<S> {
     async fn wait_for_quorum(&self) {
         let max_age = self.inner.config.election_max;
         let mut metrics = self.inner.raft.metrics();
-        let settled = metrics.wait_until(|metrics| {
+        let has_quorum = metrics.wait_until(|metrics| {
             let last_ack = metrics.last_quorum_acked;
             metrics.state != ServerState::Leader
                 || last_ack.is_some_and(|last_ack| last_ack.elapsed() < max_age)
         });
         // The caller tries the write again either way.
-        let _ = timeout(max_age, settled).await;
+        let _ = timeout(max_age, has_quorum).await;
     }
 
     pub(crate) fn write_error(&self, error: ClientWriteError<TypeConfig>) -> Error {

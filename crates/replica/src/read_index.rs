@@ -9,14 +9,14 @@ use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep_until};
 
 /// The time between the starts of two rounds: at most fifty a second.
-const PACE: Duration = Duration::from_millis(20);
+const MIN_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The shared rounds of one request whose answers are of type `T`.
 #[derive(Debug)]
 pub struct CoalescedReadIndex<T> {
     /// How many callers have arrived.
     arrivals: AtomicU64,
-    last: Mutex<Option<Round<T>>>,
+    last_round: Mutex<Option<Round<T>>>,
 }
 
 #[derive(Debug)]
@@ -31,19 +31,19 @@ impl<T: Clone> CoalescedReadIndex<T> {
     /// The answer of a round that begins after this call. If no other caller starts that round,
     /// this one does, with `request`.
     pub async fn join(&self, request: impl AsyncFnOnce() -> T) -> T {
-        let number = self.arrivals.fetch_add(1, Ordering::SeqCst);
+        let ticket = self.arrivals.fetch_add(1, Ordering::SeqCst);
         // Locked for a whole round. A caller that waits here arrived after that round had begun, or
         // finds its answer.
-        let mut last = self.last.lock().await;
-        if let Some(round) = last.as_ref() {
-            if number < round.arrivals {
+        let mut last_round = self.last_round.lock().await;
+        if let Some(round) = last_round.as_ref() {
+            if ticket < round.arrivals {
                 return round.answer.clone();
             }
-            sleep_until(round.start + PACE).await;
+            sleep_until(round.start + MIN_INTERVAL).await;
         }
         let (arrivals, start) = (self.arrivals.load(Ordering::SeqCst), Instant::now());
         let answer = request().await;
-        *last = Some(Round {
+        *last_round = Some(Round {
             arrivals,
             start,
             answer: answer.clone(),
@@ -56,7 +56,7 @@ impl<T> Default for CoalescedReadIndex<T> {
     fn default() -> Self {
         Self {
             arrivals: AtomicU64::default(),
-            last: Mutex::default(),
+            last_round: Mutex::default(),
         }
     }
 }
@@ -113,7 +113,7 @@ mod tests {
         for _ in 0..10 {
             let (round, at) = peers.request(start).await;
             assert_eq!(round, at);
-            tokio::time::sleep(PACE).await;
+            tokio::time::sleep(MIN_INTERVAL).await;
         }
     }
 

@@ -40,15 +40,15 @@ const MAX_FILES: usize = 4096;
 const MAX_IMAGE_BYTES: u64 = 64 * 1024 * 1024 * 1024;
 
 /// Where [`frames`] leaves an error of the local disk, because a stream of frames can only end.
-pub(crate) type Failure = Arc<Mutex<Option<io::Error>>>;
+pub(crate) type ErrorSlot = Arc<Mutex<Option<io::Error>>>;
 
 /// The header of a snapshot of `meta`, from the leader with this `vote`, or for a fetch if there is
 /// none.
 pub(crate) fn header(vote: Option<&Vote>, meta: &SnapshotMeta) -> SnapshotHeader {
     SnapshotHeader {
-        vote: vote.map(wire::vote_out),
-        last_log_id: meta.last_log_id.map(wire::log_id_out),
-        last_membership: Some(wire::stored_membership_out(&meta.last_membership)),
+        vote: vote.map(wire::encode_vote),
+        last_log_id: meta.last_log_id.map(wire::encode_log_id),
+        last_membership: Some(wire::encode_stored_members(&meta.last_membership)),
         snapshot_id: meta
             .last_log_id
             .map_or_else(|| "empty".to_owned(), |log_id| log_id.to_string()),
@@ -60,7 +60,7 @@ pub(crate) fn frames<I: Image>(
     header: SnapshotHeader,
     image: I,
     blocking: BlockingExecutor,
-    failure: Failure,
+    failure: ErrorSlot,
 ) -> BoxStream<'static, SnapshotFrame> {
     let sender = SnapshotSender {
         image,
@@ -89,12 +89,12 @@ struct SnapshotSender<I> {
 enum Stage {
     Header(SnapshotHeader),
     /// Between files, after `sent` of them.
-    Between {
+    BetweenFiles {
         files: std::vec::IntoIter<ImageFile>,
         sent: u32,
     },
     /// Within a file, after `offset` of its bytes.
-    Within {
+    InFile {
         file: ImageFile,
         offset: u64,
         hash: Sha256,
@@ -111,13 +111,13 @@ impl<I: Image> SnapshotSender<I> {
             Stage::Header(header) => {
                 let image = self.image.clone();
                 let files = self.blocking.run(move || image.files()).await?;
-                self.stage = Stage::Between {
+                self.stage = Stage::BetweenFiles {
                     files: files.into_iter(),
                     sent: 0,
                 };
                 Ok(Some(Frame::Header(header)))
             }
-            Stage::Between { mut files, sent } => {
+            Stage::BetweenFiles { mut files, sent } => {
                 let Some(file) = files.next() else {
                     return Ok(Some(Frame::End(SnapshotEnd { files: sent })));
                 };
@@ -125,7 +125,7 @@ impl<I: Image> SnapshotSender<I> {
                     name: file.name.clone(),
                     size_bytes: file.bytes,
                 });
-                self.stage = Stage::Within {
+                self.stage = Stage::InFile {
                     file,
                     offset: 0,
                     hash: Sha256::new(),
@@ -134,7 +134,7 @@ impl<I: Image> SnapshotSender<I> {
                 };
                 Ok(Some(frame))
             }
-            Stage::Within {
+            Stage::InFile {
                 file,
                 offset,
                 mut hash,
@@ -142,7 +142,7 @@ impl<I: Image> SnapshotSender<I> {
                 sent,
             } => {
                 if offset == file.bytes {
-                    self.stage = Stage::Between {
+                    self.stage = Stage::BetweenFiles {
                         files,
                         sent: sent.saturating_add(1),
                     };
@@ -152,7 +152,7 @@ impl<I: Image> SnapshotSender<I> {
                 let chunk = self.chunk(&file, offset).await?;
                 hash.update(&chunk);
                 let offset = offset.saturating_add(length(&chunk));
-                self.stage = Stage::Within {
+                self.stage = Stage::InFile {
                     file,
                     offset,
                     hash,
@@ -166,15 +166,15 @@ impl<I: Image> SnapshotSender<I> {
 
     async fn chunk(&self, file: &ImageFile, offset: u64) -> io::Result<Bytes> {
         let remaining = file.bytes.saturating_sub(offset);
-        let wanted = usize::try_from(remaining)
+        let max_len = usize::try_from(remaining)
             .unwrap_or(usize::MAX)
             .min(CHUNK_BYTES);
         let (image, name) = (self.image.clone(), file.name.clone());
         let chunk = self
             .blocking
-            .run(move || image.read(&name, offset, wanted))
+            .run(move || image.read(&name, offset, max_len))
             .await?;
-        if chunk.is_empty() || chunk.len() > wanted {
+        if chunk.is_empty() || chunk.len() > max_len {
             let what = format!("file `{}` of the image is not as long as it was", file.name);
             return Err(io::Error::new(io::ErrorKind::UnexpectedEof, what));
         }
@@ -218,7 +218,7 @@ where
         ));
     };
     let (header, meta) = check(header)?;
-    let incoming = on_disk(blocking, move || state.receive()).await?;
+    let incoming = run_disk_io(blocking, move || state.receive()).await?;
     let mut receiver = SnapshotReceiver {
         incoming,
         names: BTreeSet::new(),
@@ -227,14 +227,14 @@ where
     };
     loop {
         let frame = next().await?;
-        let end = matches!(frame, Frame::End(_));
-        receiver = on_disk(blocking, move || receiver.accept(frame).map(|()| receiver)).await?;
-        if end {
+        let is_end = matches!(frame, Frame::End(_));
+        receiver = run_disk_io(blocking, move || receiver.accept(frame).map(|()| receiver)).await?;
+        if is_end {
             break;
         }
     }
     let applied = wire::applied_to_bytes(&meta);
-    let image = on_disk(blocking, move || {
+    let image = run_disk_io(blocking, move || {
         receiver.incoming.finish(applied).map_err(FrameError::Disk)
     })
     .await?;
@@ -253,7 +253,7 @@ pub(crate) fn check_sent(
     from: u64,
     committed: Option<LogId>,
 ) -> Result<(Vote, SnapshotMeta), RefusedMessage> {
-    let vote = wire::vote_in(header.vote).map_err(unreadable)?;
+    let vote = wire::decode_vote(header.vote).map_err(unreadable)?;
     if !vote.committed || vote.leader_id.node_id != from {
         return Err(RefusedMessage::Invalid(
             "a snapshot from a node that does not lead",
@@ -269,7 +269,7 @@ pub(crate) fn check_sent(
         && last > committed
         && last.index <= committed.index
     {
-        return Err(RefusedMessage::Invalid(CONTRADICTS));
+        return Err(RefusedMessage::Invalid(CONTRADICTION));
     }
     Ok((vote, meta))
 }
@@ -287,12 +287,12 @@ pub(crate) fn check_fetched(
     }
     // A committed entry has exactly one leader, and the entries after it never have an earlier one.
     if last < needed || (last.index == needed.index && last != needed) {
-        return Err(RefusedMessage::Invalid(CONTRADICTS));
+        return Err(RefusedMessage::Invalid(CONTRADICTION));
     }
     Ok((last, meta))
 }
 
-const CONTRADICTS: &str = "a snapshot that contradicts committed entries";
+const CONTRADICTION: &str = "a snapshot that contradicts committed entries";
 
 fn unreadable(error: wire::Unreadable) -> RefusedMessage {
     RefusedMessage::Invalid(error.0)
@@ -303,8 +303,8 @@ fn position(header: SnapshotHeader) -> Result<(LogId, SnapshotMeta), RefusedMess
     let last = header
         .last_log_id
         .ok_or(RefusedMessage::Invalid("a snapshot of nothing"))?;
-    let last = wire::log_id_in(last).map_err(unreadable)?;
-    let membership = wire::stored_membership_in(header.last_membership).map_err(unreadable)?;
+    let last = wire::decode_log_id(last).map_err(unreadable)?;
+    let membership = wire::decode_stored_members(header.last_membership).map_err(unreadable)?;
     if *membership.log_id() > Some(last) {
         return Err(RefusedMessage::Invalid(
             "a snapshot behind its own membership",
@@ -327,20 +327,20 @@ enum FrameError {
     Disk(io::Error),
 }
 
-async fn on_disk<T, E, F>(blocking: BlockingExecutor, work: F) -> Result<T, RefusedMessage>
+async fn run_disk_io<T, E, F>(blocking: BlockingExecutor, work: F) -> Result<T, RefusedMessage>
 where
     T: Send + 'static,
     E: Into<FrameError> + 'static,
     F: FnOnce() -> Result<T, E> + Send + 'static,
 {
-    let done = blocking
+    let result = blocking
         .run(move || Ok(work().map_err(|error| refusal(error.into()))))
         .await;
-    done.unwrap_or_else(|error| Err(refusal(FrameError::Disk(error))))
+    result.unwrap_or_else(|error| Err(refusal(FrameError::Disk(error))))
 }
 
-fn refusal(failed: FrameError) -> RefusedMessage {
-    match failed {
+fn refusal(error: FrameError) -> RefusedMessage {
+    match error {
         FrameError::Frame(what) => RefusedMessage::Invalid(what),
         FrameError::Disk(error) => RefusedMessage::Storage(error.to_string()),
     }

@@ -154,7 +154,7 @@ pub(crate) fn report<S: State>(
     let mut metrics = raft.metrics();
     let (sender, receiver) = watch::channel(ReplicaStatus::from(&*metrics.borrow_watched()));
     let reporter = tokio::spawn(async move {
-        let (mut led_term, mut next) = (None, tokio::time::Instant::now());
+        let (mut led_term, mut next_report) = (None, tokio::time::Instant::now());
         while metrics.changed().await.is_ok() {
             let has_changed = |metrics: &Metrics| !sender.borrow().has_same_leadership(metrics);
             let can_wait =
@@ -163,27 +163,27 @@ pub(crate) fn report<S: State>(
                 // The next report includes position changes until then. A change of leader or
                 // members is reported at once. So is a heartbeat, because on an idle node a timer
                 // costs more than a report.
-                match timeout_at(next, metrics.changed()).await {
+                match timeout_at(next_report, metrics.changed()).await {
                     Ok(Ok(())) => {}
                     Ok(Err(_)) | Err(_) => break,
                 }
             }
             let is_new_leadership = has_changed(&metrics.borrow_watched());
             let status = ReplicaStatus::from(&*metrics.borrow_watched());
-            let leads = (status.role == Role::Leader).then_some(status.term);
-            if let Some(term) = leads
-                && leads != led_term
+            let leading_term = (status.role == Role::Leader).then_some(status.term);
+            if let Some(term) = leading_term
+                && leading_term != led_term
             {
                 observer.on_event(&Event::Leads { term });
             }
-            led_term = leads;
+            led_term = leading_term;
             let stopped = status.role == Role::Stopped;
             sender.send_if_modified(|last| {
                 let should_wake = is_new_leadership || last.failure != status.failure;
                 *last = status;
                 should_wake
             });
-            next = tokio::time::Instant::now() + REPORT_INTERVAL;
+            next_report = tokio::time::Instant::now() + REPORT_INTERVAL;
             if stopped {
                 return;
             }

@@ -146,9 +146,9 @@ async fn fetch_vote<T: Transport>(
 ) -> Result<VoteResponse<TypeConfig>, String> {
     let request = VoteRequest::new(Vote::new(0, config.ordinal), None);
     let peer = transport.peer(member, node, Lane::Control);
-    let call = peer.pre_vote(wire::vote_request_out(&request));
+    let call = peer.pre_vote(wire::encode_vote_request(&request));
     match timeout(config.probe_period, call).await {
-        Ok(Ok(answer)) => wire::vote_response_in(answer).map_err(|error| error.to_string()),
+        Ok(Ok(answer)) => wire::decode_vote_response(answer).map_err(|error| error.to_string()),
         Ok(Err(failure)) => Err(failure.to_string()),
         Err(_) => Err("no answer in time".to_owned()),
     }

@@ -69,8 +69,8 @@ impl VerifiedLines {
     }
 
     fn is_cached(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
-        let known = self.0.get(&line.body);
-        key.claims(line) && known.is_some_and(|known| known == digest(key, text, line))
+        let cached = self.0.get(&line.body);
+        key.claims(line) && cached.is_some_and(|cached| cached == digest(key, text, line))
     }
 
     fn remember(&self, key: &VerifierKey, text: &str, line: &SignatureLine) {

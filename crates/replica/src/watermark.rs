@@ -93,11 +93,11 @@ impl DurableWatermark {
             return;
         };
         let mut pending = self.lock();
-        let mut before = self.applied.borrow().tree_size;
+        let mut last_size = self.applied.borrow().tree_size;
         for &(index, size) in sizes {
-            if size != before {
+            if size != last_size {
                 pending.sizes.push_back((index, size));
-                before = size;
+                last_size = size;
             }
         }
         self.release(&mut pending);
@@ -144,11 +144,11 @@ impl DurableWatermark {
 
     fn release(&self, pending: &mut Pending) {
         let mut size = None;
-        while let Some(&(index, after)) = pending.sizes.front() {
+        while let Some(&(index, tree_size)) = pending.sizes.front() {
             if Some(index) > pending.flushed {
                 break;
             }
-            size = Some(after);
+            size = Some(tree_size);
             pending.sizes.pop_front();
         }
         if let Some(size) = size {
@@ -158,9 +158,9 @@ impl DurableWatermark {
 
     fn raise(&self, size: u64) {
         self.released.send_if_modified(|released| {
-            let higher = size > *released;
+            let is_higher = size > *released;
             *released = (*released).max(size);
-            higher
+            is_higher
         });
     }
 

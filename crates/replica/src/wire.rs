@@ -28,31 +28,31 @@ use crate::types::{
 #[error("{0}")]
 pub(crate) struct Unreadable(pub(crate) &'static str);
 
-type Read<T> = Result<T, Unreadable>;
+type Decoded<T> = Result<T, Unreadable>;
 
-pub(crate) fn vote_out(vote: &Vote) -> raft::Vote {
+pub(crate) fn encode_vote(vote: &Vote) -> raft::Vote {
     raft::Vote {
-        leader: Some(leader_out(vote.leader_id)),
+        leader: Some(encode_leader(vote.leader_id)),
         committed: vote.committed,
     }
 }
 
-pub(crate) fn vote_in(vote: Option<raft::Vote>) -> Read<Vote> {
+pub(crate) fn decode_vote(vote: Option<raft::Vote>) -> Decoded<Vote> {
     let vote = vote.ok_or(Unreadable("no vote"))?;
     Ok(Vote {
-        leader_id: leader_in(vote.leader)?,
+        leader_id: decode_leader(vote.leader)?,
         committed: vote.committed,
     })
 }
 
-fn leader_out(leader: LeaderId) -> raft::LeaderId {
+fn encode_leader(leader: LeaderId) -> raft::LeaderId {
     raft::LeaderId {
         term: leader.term,
         node: leader.node_id,
     }
 }
 
-fn leader_in(leader: Option<raft::LeaderId>) -> Read<LeaderId> {
+fn decode_leader(leader: Option<raft::LeaderId>) -> Decoded<LeaderId> {
     let leader = leader.ok_or(Unreadable("no leader id"))?;
     Ok(LeaderId {
         term: leader.term,
@@ -60,22 +60,22 @@ fn leader_in(leader: Option<raft::LeaderId>) -> Read<LeaderId> {
     })
 }
 
-pub(crate) fn log_id_out(log_id: LogId) -> raft::LogId {
+pub(crate) fn encode_log_id(log_id: LogId) -> raft::LogId {
     raft::LogId {
-        leader: Some(leader_out(log_id.leader_id)),
+        leader: Some(encode_leader(log_id.leader_id)),
         index: log_id.index,
     }
 }
 
-pub(crate) fn log_id_in(log_id: raft::LogId) -> Read<LogId> {
-    Ok(LogId::new(leader_in(log_id.leader)?, log_id.index))
+pub(crate) fn decode_log_id(log_id: raft::LogId) -> Decoded<LogId> {
+    Ok(LogId::new(decode_leader(log_id.leader)?, log_id.index))
 }
 
-fn optional_log_id_in(log_id: Option<raft::LogId>) -> Read<Option<LogId>> {
-    log_id.map(log_id_in).transpose()
+fn decode_optional_id(log_id: Option<raft::LogId>) -> Decoded<Option<LogId>> {
+    log_id.map(decode_log_id).transpose()
 }
 
-pub(crate) fn membership_out(membership: &Membership) -> raft::Membership {
+pub(crate) fn encode_members(membership: &Membership) -> raft::Membership {
     raft::Membership {
         configs: membership
             .get_joint_config()
@@ -86,12 +86,12 @@ pub(crate) fn membership_out(membership: &Membership) -> raft::Membership {
             .collect(),
         nodes: membership
             .nodes()
-            .map(|(ordinal, node)| (*ordinal, peer_out(node)))
+            .map(|(ordinal, node)| (*ordinal, encode_peer(node)))
             .collect(),
     }
 }
 
-pub(crate) fn membership_in(membership: raft::Membership) -> Read<Membership> {
+pub(crate) fn decode_members(membership: raft::Membership) -> Decoded<Membership> {
     if membership.configs.is_empty() && membership.nodes.is_empty() {
         return Ok(Membership::default());
     }
@@ -106,12 +106,12 @@ pub(crate) fn membership_in(membership: raft::Membership) -> Read<Membership> {
     let nodes: BTreeMap<u64, PeerNode> = membership
         .nodes
         .into_iter()
-        .map(|(ordinal, node)| (ordinal, peer_in(node)))
+        .map(|(ordinal, node)| (ordinal, decode_peer(node)))
         .collect();
     Membership::new(configs, nodes).map_err(|_| Unreadable("a membership without its nodes"))
 }
 
-fn peer_out(node: &PeerNode) -> raft::PeerNode {
+fn encode_peer(node: &PeerNode) -> raft::PeerNode {
     raft::PeerNode {
         peer_address: node.peer_address.clone(),
         api_address: node.api_address.clone(),
@@ -120,7 +120,7 @@ fn peer_out(node: &PeerNode) -> raft::PeerNode {
     }
 }
 
-fn peer_in(node: raft::PeerNode) -> PeerNode {
+fn decode_peer(node: raft::PeerNode) -> PeerNode {
     PeerNode {
         name: node.name,
         peer_address: node.peer_address,
@@ -129,40 +129,40 @@ fn peer_in(node: raft::PeerNode) -> PeerNode {
     }
 }
 
-pub(crate) fn stored_membership_out(stored: &StoredMembership) -> raft::StoredMembership {
+pub(crate) fn encode_stored_members(stored: &StoredMembership) -> raft::StoredMembership {
     raft::StoredMembership {
-        log_id: stored.log_id().map(log_id_out),
-        membership: Some(membership_out(stored.membership())),
+        log_id: stored.log_id().map(encode_log_id),
+        membership: Some(encode_members(stored.membership())),
     }
 }
 
-pub(crate) fn stored_membership_in(
+pub(crate) fn decode_stored_members(
     stored: Option<raft::StoredMembership>,
-) -> Read<StoredMembership> {
+) -> Decoded<StoredMembership> {
     let stored = stored.ok_or(Unreadable("no membership"))?;
     let membership = stored.membership.ok_or(Unreadable("no membership"))?;
     Ok(StoredMembership::new(
-        optional_log_id_in(stored.log_id)?,
-        membership_in(membership)?,
+        decode_optional_id(stored.log_id)?,
+        decode_members(membership)?,
     ))
 }
 
-pub(crate) fn entry_out(entry: Entry) -> raft::Entry {
+pub(crate) fn encode_entry(entry: Entry) -> raft::Entry {
     let payload = match entry.payload {
         Payload::Blank => raft::entry::Payload::Blank(raft::Blank {}),
         Payload::Normal(CommandBytes(bytes)) => raft::entry::Payload::Command(bytes),
         Payload::Membership(membership) => {
-            raft::entry::Payload::Membership(membership_out(&membership))
+            raft::entry::Payload::Membership(encode_members(&membership))
         }
     };
     raft::Entry {
-        log_id: Some(log_id_out(entry.log_id)),
+        log_id: Some(encode_log_id(entry.log_id)),
         payload: Some(payload),
     }
 }
 
-pub(crate) fn entry_in(entry: raft::Entry) -> Read<Entry> {
-    let log_id = log_id_in(entry.log_id.ok_or(Unreadable("an entry without log id"))?)?;
+pub(crate) fn decode_entry(entry: raft::Entry) -> Decoded<Entry> {
+    let log_id = decode_log_id(entry.log_id.ok_or(Unreadable("an entry without log id"))?)?;
     let payload = match entry
         .payload
         .ok_or(Unreadable("an entry without payload"))?
@@ -170,7 +170,7 @@ pub(crate) fn entry_in(entry: raft::Entry) -> Read<Entry> {
         raft::entry::Payload::Blank(raft::Blank {}) => Payload::Blank,
         raft::entry::Payload::Command(bytes) => Payload::Normal(CommandBytes(bytes)),
         raft::entry::Payload::Membership(membership) => {
-            Payload::Membership(membership_in(membership)?)
+            Payload::Membership(decode_members(membership)?)
         }
     };
     Ok(Entry { log_id, payload })
@@ -178,114 +178,114 @@ pub(crate) fn entry_in(entry: raft::Entry) -> Read<Entry> {
 
 /// Encodes an entry for the log.
 pub(crate) fn entry_to_bytes(entry: Entry) -> Bytes {
-    entry_out(entry).encode_to_vec().into()
+    encode_entry(entry).encode_to_vec().into()
 }
 
-pub(crate) fn entry_from_bytes(bytes: Bytes) -> Read<Entry> {
-    entry_in(message(bytes)?)
+pub(crate) fn entry_from_bytes(bytes: Bytes) -> Decoded<Entry> {
+    decode_entry(decode(bytes)?)
 }
 
 pub(crate) fn vote_to_bytes(vote: &Vote) -> Bytes {
-    vote_out(vote).encode_to_vec().into()
+    encode_vote(vote).encode_to_vec().into()
 }
 
-pub(crate) fn vote_from_bytes(bytes: Bytes) -> Read<Vote> {
-    vote_in(Some(message(bytes)?))
+pub(crate) fn vote_from_bytes(bytes: Bytes) -> Decoded<Vote> {
+    decode_vote(Some(decode(bytes)?))
 }
 
 pub(crate) fn log_id_to_bytes(log_id: LogId) -> Bytes {
-    log_id_out(log_id).encode_to_vec().into()
+    encode_log_id(log_id).encode_to_vec().into()
 }
 
-pub(crate) fn log_id_from_bytes(bytes: Bytes) -> Read<LogId> {
-    log_id_in(message(bytes)?)
+pub(crate) fn log_id_from_bytes(bytes: Bytes) -> Decoded<LogId> {
+    decode_log_id(decode(bytes)?)
 }
 
 pub(crate) fn members_to_bytes(membership: &Membership) -> Bytes {
-    membership_out(membership).encode_to_vec().into()
+    encode_members(membership).encode_to_vec().into()
 }
 
-pub(crate) fn members_from_bytes(bytes: Bytes) -> Read<Membership> {
-    membership_in(message(bytes)?)
+pub(crate) fn members_from_bytes(bytes: Bytes) -> Decoded<Membership> {
+    decode_members(decode(bytes)?)
 }
 
 /// Encodes what a state has applied, which it stores in addition to its rows: log position and
 /// membership.
 pub(crate) fn applied_to_bytes(meta: &SnapshotMeta) -> Bytes {
     let applied = raft::Applied {
-        log_id: meta.last_log_id.map(log_id_out),
-        membership: Some(stored_membership_out(&meta.last_membership)),
+        log_id: meta.last_log_id.map(encode_log_id),
+        membership: Some(encode_stored_members(&meta.last_membership)),
         work: true,
     };
     applied.encode_to_vec().into()
 }
 
-pub(crate) fn applied_from_bytes(bytes: Bytes) -> Read<SnapshotMeta> {
-    let applied: raft::Applied = message(bytes)?;
+pub(crate) fn applied_from_bytes(bytes: Bytes) -> Decoded<SnapshotMeta> {
+    let applied: raft::Applied = decode(bytes)?;
     Ok(SnapshotMeta {
-        last_log_id: optional_log_id_in(applied.log_id)?,
-        last_membership: stored_membership_in(applied.membership)?,
+        last_log_id: decode_optional_id(applied.log_id)?,
+        last_membership: decode_stored_members(applied.membership)?,
     })
 }
 
 /// Whether the release that wrote this position applies commands of headquarters.
 pub(crate) fn applied_with_work(bytes: Bytes) -> bool {
-    message::<raft::Applied>(bytes).is_ok_and(|applied| applied.work)
+    decode::<raft::Applied>(bytes).is_ok_and(|applied| applied.work)
 }
 
-fn message<M: Message + Default>(bytes: Bytes) -> Read<M> {
+fn decode<M: Message + Default>(bytes: Bytes) -> Decoded<M> {
     M::decode(bytes).map_err(|_| Unreadable("not a message of its type"))
 }
 
-pub(crate) fn append_out(request: AppendEntries) -> raft::AppendRequest {
+pub(crate) fn encode_append(request: AppendEntries) -> raft::AppendRequest {
     raft::AppendRequest {
-        vote: Some(vote_out(&request.vote)),
-        previous: request.prev_log_id.map(log_id_out),
-        entries: request.entries.into_iter().map(entry_out).collect(),
-        leader_commit: request.leader_commit.map(log_id_out),
+        vote: Some(encode_vote(&request.vote)),
+        previous: request.prev_log_id.map(encode_log_id),
+        entries: request.entries.into_iter().map(encode_entry).collect(),
+        leader_commit: request.leader_commit.map(encode_log_id),
     }
 }
 
-pub(crate) fn append_in(request: raft::AppendRequest) -> Read<AppendEntries> {
+pub(crate) fn decode_append(request: raft::AppendRequest) -> Decoded<AppendEntries> {
     Ok(AppendEntries {
-        vote: vote_in(request.vote)?,
-        prev_log_id: optional_log_id_in(request.previous)?,
+        vote: decode_vote(request.vote)?,
+        prev_log_id: decode_optional_id(request.previous)?,
         entries: request
             .entries
             .into_iter()
-            .map(entry_in)
-            .collect::<Read<_>>()?,
-        leader_commit: optional_log_id_in(request.leader_commit)?,
+            .map(decode_entry)
+            .collect::<Decoded<_>>()?,
+        leader_commit: decode_optional_id(request.leader_commit)?,
     })
 }
 
-pub(crate) fn appended_out(result: &Appended) -> raft::AppendResponse {
+pub(crate) fn encode_appended(result: &Appended) -> raft::AppendResponse {
     use raft::append_response::Result as Wire;
     let result = match *result {
         Ok(log_id) => Wire::Success(raft::LogIdOption {
-            log_id: log_id.map(log_id_out),
+            log_id: log_id.map(encode_log_id),
         }),
         Err(AppendError::Conflict { log_id, .. }) => Wire::Conflict(raft::Conflict {
-            previous: Some(log_id_out(log_id)),
+            previous: Some(encode_log_id(log_id)),
         }),
-        Err(AppendError::HigherVote(vote)) => Wire::HigherVote(vote_out(&vote)),
+        Err(AppendError::HigherVote(vote)) => Wire::HigherVote(encode_vote(&vote)),
     };
     raft::AppendResponse {
         result: Some(result),
     }
 }
 
-pub(crate) fn appended_in(response: raft::AppendResponse) -> Read<Appended> {
+pub(crate) fn decode_appended(response: raft::AppendResponse) -> Decoded<Appended> {
     use raft::append_response::Result as Wire;
     Ok(match response.result.ok_or(Unreadable("no result"))? {
-        Wire::Success(success) => Ok(optional_log_id_in(success.log_id)?),
+        Wire::Success(success) => Ok(decode_optional_id(success.log_id)?),
         Wire::Conflict(conflict) => {
             let previous = conflict
                 .previous
                 .ok_or(Unreadable("a conflict without position"))?;
-            Err(conflict_at(log_id_in(previous)?))
+            Err(conflict_at(decode_log_id(previous)?))
         }
-        Wire::HigherVote(vote) => Err(AppendError::HigherVote(vote_in(Some(vote))?)),
+        Wire::HigherVote(vote) => Err(AppendError::HigherVote(decode_vote(Some(vote))?)),
     })
 }
 
@@ -294,116 +294,119 @@ pub(crate) fn conflict_at(log_id: LogId) -> AppendError<TypeConfig> {
     AppendError::Conflict { log_id, hint: None }
 }
 
-pub(crate) fn vote_request_out(request: &VoteRequest<TypeConfig>) -> raft::VoteRequest {
+pub(crate) fn encode_vote_request(request: &VoteRequest<TypeConfig>) -> raft::VoteRequest {
     raft::VoteRequest {
-        vote: Some(vote_out(&request.vote)),
-        last_log_id: request.last_log_id.map(log_id_out),
+        vote: Some(encode_vote(&request.vote)),
+        last_log_id: request.last_log_id.map(encode_log_id),
         leader_transfer: request.leadership_transfer_from.is_some(),
-        transfer_from: request.leadership_transfer_from.as_ref().map(vote_out),
+        transfer_from: request.leadership_transfer_from.as_ref().map(encode_vote),
     }
 }
 
-/// Reads a request for a vote. `own` returns the receiver's vote. An earlier release says that a
+/// Reads a request for a vote. `own_vote` returns the receiver's vote. An earlier release says that a
 /// leader hands over, but not which: it is the leader of the term before the candidate's.
-pub(crate) fn vote_request_in(
+pub(crate) fn decode_vote_request(
     request: raft::VoteRequest,
-    own: impl FnOnce() -> Vote,
-) -> Read<VoteRequest<TypeConfig>> {
-    let vote = vote_in(request.vote)?;
-    let precedes = |own: &Vote| own.leader_id.term.checked_add(1) == Some(vote.leader_id.term);
+    own_vote: impl FnOnce() -> Vote,
+) -> Decoded<VoteRequest<TypeConfig>> {
+    let vote = decode_vote(request.vote)?;
+    let precedes =
+        |own_vote: &Vote| own_vote.leader_id.term.checked_add(1) == Some(vote.leader_id.term);
     let leadership_transfer_from = match request.transfer_from {
-        Some(from) => Some(vote_in(Some(from))?),
-        None => request.leader_transfer.then(own).filter(precedes),
+        Some(from) => Some(decode_vote(Some(from))?),
+        None => request.leader_transfer.then(own_vote).filter(precedes),
     };
     Ok(VoteRequest {
         vote,
-        last_log_id: optional_log_id_in(request.last_log_id)?,
+        last_log_id: decode_optional_id(request.last_log_id)?,
         leadership_transfer_from,
     })
 }
 
-pub(crate) fn vote_response_out(response: &VoteResponse<TypeConfig>) -> raft::VoteResponse {
+pub(crate) fn encode_vote_response(response: &VoteResponse<TypeConfig>) -> raft::VoteResponse {
     raft::VoteResponse {
-        vote: Some(vote_out(&response.vote)),
+        vote: Some(encode_vote(&response.vote)),
         granted: response.vote_granted,
-        last_log_id: response.last_log_id.map(log_id_out),
+        last_log_id: response.last_log_id.map(encode_log_id),
     }
 }
 
-pub(crate) fn vote_response_in(response: raft::VoteResponse) -> Read<VoteResponse<TypeConfig>> {
+pub(crate) fn decode_vote_response(
+    response: raft::VoteResponse,
+) -> Decoded<VoteResponse<TypeConfig>> {
     Ok(VoteResponse {
-        vote: vote_in(response.vote)?,
+        vote: decode_vote(response.vote)?,
         vote_granted: response.granted,
-        last_log_id: optional_log_id_in(response.last_log_id)?,
+        last_log_id: decode_optional_id(response.last_log_id)?,
     })
 }
 
-pub(crate) fn transfer_out(
+pub(crate) fn encode_transfer(
     request: &TransferLeaderRequest<TypeConfig>,
 ) -> raft::TransferLeaderRequest {
     raft::TransferLeaderRequest {
-        from: Some(vote_out(request.from_leader())),
+        from: Some(encode_vote(request.from_leader())),
         to: *request.to_node_id(),
-        last_log_id: request.last_log_id().copied().map(log_id_out),
+        last_log_id: request.last_log_id().copied().map(encode_log_id),
     }
 }
 
-pub(crate) fn transfer_in(
+pub(crate) fn decode_transfer(
     request: raft::TransferLeaderRequest,
-) -> Read<TransferLeaderRequest<TypeConfig>> {
+) -> Decoded<TransferLeaderRequest<TypeConfig>> {
     Ok(TransferLeaderRequest::new(
-        vote_in(request.from)?,
+        decode_vote(request.from)?,
         request.to,
-        optional_log_id_in(request.last_log_id)?,
+        decode_optional_id(request.last_log_id)?,
     ))
 }
 
-pub(crate) fn transferred_out(
+pub(crate) fn encode_transferred(
     result: Result<(), TransferLeaderError<TypeConfig>>,
 ) -> raft::TransferLeaderResponse {
     use raft::transfer_leader_response::Rejection;
     let rejection = result.err().map(|error| match error {
         TransferLeaderError::VoteChanged { expected, actual } => {
             Rejection::VoteChanged(raft::VoteChanged {
-                expected: Some(vote_out(&expected)),
-                actual: Some(vote_out(&actual)),
+                expected: Some(encode_vote(&expected)),
+                actual: Some(encode_vote(&actual)),
             })
         }
         TransferLeaderError::LogNotFlushed { expected, actual } => {
             Rejection::LogNotFlushed(raft::LogNotFlushed {
-                expected: expected.map(log_id_out),
-                actual: actual.map(log_id_out),
+                expected: expected.map(encode_log_id),
+                actual: actual.map(encode_log_id),
             })
         }
     });
     raft::TransferLeaderResponse { rejection }
 }
 
-pub(crate) fn transferred_in(
+pub(crate) fn decode_transferred(
     response: raft::TransferLeaderResponse,
-) -> Read<Result<(), TransferLeaderError<TypeConfig>>> {
+) -> Decoded<Result<(), TransferLeaderError<TypeConfig>>> {
     use raft::transfer_leader_response::Rejection;
     Ok(match response.rejection {
         None => Ok(()),
         Some(Rejection::VoteChanged(changed)) => Err(TransferLeaderError::VoteChanged {
-            expected: vote_in(changed.expected)?,
-            actual: vote_in(changed.actual)?,
+            expected: decode_vote(changed.expected)?,
+            actual: decode_vote(changed.actual)?,
         }),
-        Some(Rejection::LogNotFlushed(behind)) => Err(TransferLeaderError::LogNotFlushed {
-            expected: optional_log_id_in(behind.expected)?,
-            actual: optional_log_id_in(behind.actual)?,
+        Some(Rejection::LogNotFlushed(lag)) => Err(TransferLeaderError::LogNotFlushed {
+            expected: decode_optional_id(lag.expected)?,
+            actual: decode_optional_id(lag.actual)?,
         }),
     })
 }
 
-pub(crate) fn report_out(report: &Report, padding: Bytes) -> raft::LinkReport {
+pub(crate) fn encode_report(report: &Report, padding: Bytes) -> raft::LinkReport {
     raft::LinkReport {
         unreached: report.unreached.iter().copied().collect(),
         unreached_by: report.unreached_by.iter().copied().collect(),
         unable: report.unable.iter().copied().collect(),
         torn_log: report.is_torn,
         flush_ms: u64::try_from(report.flush.as_millis()).unwrap_or(u64::MAX),
-        vote: report.vote.as_ref().map(vote_out),
+        vote: report.vote.as_ref().map(encode_vote),
         waiting: report.work.is_waiting,
         accused: report.work.accused.unwrap_or_default(),
         unfit: report.work.is_unfit,
@@ -411,14 +414,14 @@ pub(crate) fn report_out(report: &Report, padding: Bytes) -> raft::LinkReport {
     }
 }
 
-pub(crate) fn report_in(report: raft::LinkReport) -> Report {
+pub(crate) fn decode_report(report: raft::LinkReport) -> Report {
     Report {
         unreached: report.unreached.into_iter().take(MAX_NODES).collect(),
         unreached_by: report.unreached_by.into_iter().take(MAX_NODES).collect(),
         unable: report.unable.into_iter().take(MAX_NODES).collect(),
         is_torn: report.torn_log,
         flush: Duration::from_millis(report.flush_ms),
-        vote: vote_in(report.vote).ok(),
+        vote: decode_vote(report.vote).ok(),
         work: WorkReport {
             is_waiting: report.waiting,
             accused: Some(report.accused).filter(|ordinal| *ordinal != 0),
@@ -511,8 +514,8 @@ mod tests {
             let request = AppendEntries {
                 vote, prev_log_id: previous, entries, leader_commit: commit,
             };
-            let bytes = append_out(request.clone()).encode_to_vec();
-            let back = append_in(raft::AppendRequest::decode(&*bytes).unwrap()).unwrap();
+            let bytes = encode_append(request.clone()).encode_to_vec();
+            let back = decode_append(raft::AppendRequest::decode(&*bytes).unwrap()).unwrap();
             prop_assert_eq!(back.vote, request.vote);
             prop_assert_eq!(back.prev_log_id, request.prev_log_id);
             prop_assert_eq!(back.entries, request.entries);
@@ -527,7 +530,7 @@ mod tests {
             ];
             answers.extend(log_id.map(|log_id| Err(conflict_at(log_id))));
             for answer in answers {
-                prop_assert_eq!(appended_in(appended_out(&answer)).unwrap(), answer);
+                prop_assert_eq!(decode_appended(encode_appended(&answer)).unwrap(), answer);
             }
         }
 
@@ -538,31 +541,31 @@ mod tests {
             let _ = vote_from_bytes(bytes.clone());
             let _ = applied_from_bytes(bytes.clone());
             if let Ok(request) = raft::AppendRequest::decode(bytes.clone()) {
-                let _ = append_in(request);
+                let _ = decode_append(request);
             }
             if let Ok(response) = raft::AppendResponse::decode(bytes) {
-                let _ = appended_in(response);
+                let _ = decode_appended(response);
             }
         }
     }
 
     #[test]
     fn vote_request_in_completes_the_hand_over_of_an_earlier_release() {
-        let own = Vote::new_committed(4, 1);
+        let own_vote = Vote::new_committed(4, 1);
         let from = |term, leader_transfer| {
             let request = raft::VoteRequest {
-                vote: Some(vote_out(&Vote::new(term, 2))),
+                vote: Some(encode_vote(&Vote::new(term, 2))),
                 leader_transfer,
                 ..raft::VoteRequest::default()
             };
-            let request = vote_request_in(request, || own).unwrap();
+            let request = decode_vote_request(request, || own_vote).unwrap();
             assert_eq!(
-                vote_request_out(&request).leader_transfer,
+                encode_vote_request(&request).leader_transfer,
                 request.leadership_transfer_from.is_some()
             );
             request.leadership_transfer_from
         };
-        assert_eq!(from(5, true), Some(own));
+        assert_eq!(from(5, true), Some(own_vote));
         assert_eq!(from(5, false), None);
         assert_eq!(from(4, true), None, "an older leader handed over");
     }

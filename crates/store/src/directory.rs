@@ -94,7 +94,7 @@ impl DataDir {
     /// From now on, only releases that know this rule level can use the directory.
     pub fn require_rule_level(&self, level: u32) -> Result<(), Error> {
         match self.read_identity()? {
-            Some((identity, known)) if known < level => {
+            Some((identity, stored_level)) if stored_level < level => {
                 let text = to_text_with_level(&identity, level)?;
                 self.identity_file().replace_sealed(&text)
             }
@@ -184,10 +184,10 @@ impl DataDir {
 
     /// How much space is left on the file system.
     pub fn space(&self) -> Result<Space, Error> {
-        let found = statvfs(&self.root)
+        let stats = statvfs(&self.root)
             .map_err(|error| Error::file("read the free space of", &self.root, error.into()))?;
         Ok(Space {
-            free_bytes: found.f_bavail.saturating_mul(found.f_frsize),
+            free_bytes: stats.f_bavail.saturating_mul(stats.f_frsize),
         })
     }
 

@@ -101,7 +101,7 @@ impl DurableFile {
             .metadata()
             .map_err(|error| Error::file("read", &self.path, error))?
             .len();
-        if sealed.len() > SECTOR || u64::try_from(sealed.len()) != Ok(length) {
+        if sealed.len() > SECTOR_BYTES || u64::try_from(sealed.len()) != Ok(length) {
             return self.replace_sealed(text);
         }
         file.write_all_at(sealed.as_bytes(), 0)
@@ -112,7 +112,7 @@ impl DurableFile {
 }
 
 /// The size of a sector, which a disk writes completely or not at all.
-const SECTOR: usize = 512;
+const SECTOR_BYTES: usize = 512;
 
 /// Writes `bytes` to `path` so that a crash leaves either the old file or the new one.
 ///
@@ -154,7 +154,7 @@ pub(crate) fn sync_tree(path: &Path) -> Result<(), Error> {
 /// Whether `path` is a directory. Unlike [`Path::is_dir`], it does not take a failing disk for a missing directory.
 pub(crate) fn is_directory(path: &Path) -> Result<bool, Error> {
     match fs::metadata(path) {
-        Ok(found) => Ok(found.is_dir()),
+        Ok(metadata) => Ok(metadata.is_dir()),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
         Err(error) => Err(Error::file("read", path, error)),
     }
@@ -209,8 +209,8 @@ fn check_line(text: &str) -> String {
 
 /// The lines before the `check` line, if that line exists and matches.
 fn unseal(sealed: &str) -> Option<&str> {
-    let (before, _) = sealed.strip_suffix('\n')?.rsplit_once('\n')?;
-    let text = sealed.get(..before.len().checked_add(1)?)?;
+    let (lines, _) = sealed.strip_suffix('\n')?.rsplit_once('\n')?;
+    let text = sealed.get(..lines.len().checked_add(1)?)?;
     (sealed.strip_prefix(text)? == check_line(text)).then_some(text)
 }
 
@@ -252,7 +252,7 @@ mod tests {
     fn an_overwritten_text_is_the_new_one_whatever_its_length() {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("state"));
-        let long = format!("{}\n", "a".repeat(2 * SECTOR));
+        let long = format!("{}\n", "a".repeat(2 * SECTOR_BYTES));
         for text in [
             "size 8\n",
             "size 9\n",

@@ -82,9 +82,9 @@ impl HashedFiles {
             return Ok(ArrivedBytes::Whole);
         }
         let guard = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
-        let part = self.path(hash).with_extension("part");
-        let write_error = |error| Error::file("write", &part, error);
-        let old_len = fs::metadata(&part).map_or(0, |found| found.len());
+        let part_file = self.path(hash).with_extension("part");
+        let write_error = |error| Error::file("write", &part_file, error);
+        let old_len = fs::metadata(&part_file).map_or(0, |metadata| metadata.len());
         let added = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
         let new_len = old_len.saturating_add(added);
         if old_len != offset || new_len > size {
@@ -93,17 +93,17 @@ impl HashedFiles {
         let mut file = OpenOptions::new()
             .append(true)
             .create(true)
-            .open(&part)
+            .open(&part_file)
             .map_err(write_error)?;
         file.write_all(bytes).map_err(write_error)?;
         drop(file);
         if new_len < size {
             return Ok(ArrivedBytes::Part(new_len));
         }
-        let whole = fs::read(&part).map_err(write_error)?;
-        fs::remove_file(&part).map_err(write_error)?;
+        let content = fs::read(&part_file).map_err(write_error)?;
+        fs::remove_file(&part_file).map_err(write_error)?;
         drop(guard);
-        Ok(if self.put(hash, &whole)? {
+        Ok(if self.put(hash, &content)? {
             ArrivedBytes::Whole
         } else {
             ArrivedBytes::Wrong

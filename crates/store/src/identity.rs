@@ -47,7 +47,7 @@ impl Identity {
 
     /// The lines of the file, unsealed.
     pub(crate) fn to_text(&self) -> Result<String, Error> {
-        if !is_word(&self.genesis) || !is_text(&self.origin) {
+        if !is_word(&self.genesis) || !is_printable(&self.origin) {
             return Err(Error::misuse(
                 "genesis and origin of an identity are printable ASCII",
             ));
@@ -95,8 +95,8 @@ pub(crate) fn parse_with_level(text: &str) -> Option<(Identity, u32)> {
 
 /// The owner of a directory as text: `node 2 of iowa.example/log (genesis 47DEQp…)`.
 pub(crate) fn owner(ordinal: u64, origin: &str, genesis: &str) -> String {
-    let short: String = genesis.chars().take(12).collect();
-    format!("node {ordinal} of {origin} (genesis {short}…)")
+    let prefix: String = genesis.chars().take(12).collect();
+    format!("node {ordinal} of {origin} (genesis {prefix}…)")
 }
 
 /// Sixteen random bytes drawn when a data directory is made.
@@ -149,7 +149,7 @@ fn is_word(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_graphic())
 }
 
-fn is_text(text: &str) -> bool {
+fn is_printable(text: &str) -> bool {
     text.starts_with(|first: char| first.is_ascii_graphic())
         && text
             .bytes()

@@ -14,21 +14,21 @@ const MIB: usize = 1 << 20;
 
 /// Blocks of both databases. A night's whole state (a few tens of megabytes) need not fit: leaves
 /// and nodes are written once and rarely read again.
-const BLOCK_CACHE: usize = 16 * MIB;
+const BLOCK_CACHE_BYTES: usize = 16 * MIB;
 /// One write buffer of the log: about 30,000 entries of 500 bytes.
-const LOG_BUFFER: usize = 16 * MIB;
+const LOG_BUFFER_BYTES: usize = 16 * MIB;
 /// The log's buffers while older ones are being written out. Twice the size is the usual peak.
-const LOG_BUFFERS: i32 = 3;
+const LOG_BUFFER_COUNT: i32 = 3;
 /// The write buffers of all tables of the state together.
-const STATE_BUFFERS: usize = 16 * MIB;
+const STATE_TOTAL_BYTES: usize = 16 * MIB;
 /// One table's write buffer; the sum above is reached first.
-const STATE_BUFFER: usize = 8 * MIB;
+const STATE_BUFFER_BYTES: usize = 8 * MIB;
 /// Memory is taken in pieces of this size, so that a table with three rows costs little.
 const ARENA_BLOCK: usize = 64 * KIB;
 /// Write-ahead logs kept before the oldest buffer is written out, which bounds a restart's replay.
-const WAL_TOTAL: u64 = 64 << 20;
+const MAX_WAL_BYTES: u64 = 64 << 20;
 /// Table files kept open in each database.
-const OPEN_FILES: i32 = 128;
+const MAX_OPEN_FILES: i32 = 128;
 /// RocksDB's own text log.
 const INFO_LOG_BYTES: usize = MIB;
 const INFO_LOG_FILES: usize = 3;
@@ -43,7 +43,7 @@ pub(crate) struct Memory {
 impl Memory {
     pub(crate) fn new() -> Self {
         Self {
-            blocks: Cache::new_lru_cache(BLOCK_CACHE),
+            blocks: Cache::new_lru_cache(BLOCK_CACHE_BYTES),
         }
     }
 
@@ -91,8 +91,8 @@ pub(crate) fn log(
         // is no typed option for it.
         options = options.get_options_from_string("track_and_verify_wals=true")?;
     }
-    options.set_write_buffer_size(LOG_BUFFER);
-    options.set_max_write_buffer_number(LOG_BUFFERS);
+    options.set_write_buffer_size(LOG_BUFFER_BYTES);
+    options.set_max_write_buffer_number(LOG_BUFFER_COUNT);
     // Entries are short-lived, so compressing them would be wasted work.
     options.set_compression_type(DBCompressionType::None);
     // Writes must not wait for compaction, because a stalled log costs the node its leadership.
@@ -108,8 +108,8 @@ pub(crate) fn state(memory: &Memory, create: bool) -> Options {
     let mut options = common(create);
     // A lost end is applied again from the log, so the state may end at the damage.
     options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
-    options.set_db_write_buffer_size(STATE_BUFFERS);
-    options.set_write_buffer_size(STATE_BUFFER);
+    options.set_db_write_buffer_size(STATE_TOTAL_BYTES);
+    options.set_write_buffer_size(STATE_BUFFER_BYTES);
     options.set_max_write_buffer_number(2);
     options.set_compression_type(DBCompressionType::Lz4);
     let mut table = memory.table();
@@ -133,8 +133,8 @@ fn common(create: bool) -> Options {
     options.set_paranoid_checks(true);
     options.set_avoid_unnecessary_blocking_io(true);
     options.set_arena_block_size(ARENA_BLOCK);
-    options.set_max_total_wal_size(WAL_TOTAL);
-    options.set_max_open_files(OPEN_FILES);
+    options.set_max_total_wal_size(MAX_WAL_BYTES);
+    options.set_max_open_files(MAX_OPEN_FILES);
     options.set_max_background_jobs(2);
     // Table files are flushed while they are written, not in one burst that would delay an fsync of
     // the log.

@@ -14,10 +14,10 @@ use crate::error::Error;
 use crate::files;
 
 /// How long to wait for readers of old rows, and for the removal of old files.
-const TIMEOUT: Duration = Duration::from_secs(10);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The pause between two checks.
-const PAUSE: Duration = Duration::from_millis(10);
+const POLL_PAUSE: Duration = Duration::from_millis(10);
 
 /// RocksDB's property with the number of the last change that the oldest snapshot includes; 0 without a snapshot.
 const OLDEST_SNAPSHOT: &str = "rocksdb.oldest-snapshot-sequence";
@@ -35,15 +35,15 @@ pub(crate) fn rewrite(
     let rewrite_error = |error| Error::database("rewrite", folder, advice, error);
     let sequence = database.latest_sequence_number();
     // A compaction keeps the rows that an older snapshot includes.
-    let is_unread = || {
+    let has_no_readers = || {
         let oldest = database.property_int_value(OLDEST_SNAPSHOT);
         let oldest = oldest.map_err(rewrite_error)?;
         Ok(oldest.is_none_or(|oldest| oldest == 0 || oldest >= sequence))
     };
-    if !wait_until(is_unread)? {
+    if !wait_until(has_no_readers)? {
         return Ok(false);
     }
-    let before = data_files(folder)?;
+    let old_files = data_files(folder)?;
     let flushing = database.flush_cfs_opt(tables, &FlushOptions::default());
     flushing.map_err(rewrite_error)?;
     let mut options = CompactOptions::default();
@@ -52,16 +52,16 @@ pub(crate) fn rewrite(
     for table in tables {
         database.compact_range_cf_opt(*table, None::<&[u8]>, None::<&[u8]>, &options);
     }
-    wait_until(|| Ok(data_files(folder)?.is_disjoint(&before)))
+    wait_until(|| Ok(data_files(folder)?.is_disjoint(&old_files)))
 }
 
 fn wait_until(mut is_done: impl FnMut() -> Result<bool, Error>) -> Result<bool, Error> {
     let start = Instant::now();
     while !is_done()? {
-        if start.elapsed() > TIMEOUT {
+        if start.elapsed() > WAIT_TIMEOUT {
             return Ok(false);
         }
-        thread::sleep(PAUSE);
+        thread::sleep(POLL_PAUSE);
     }
     Ok(true)
 }

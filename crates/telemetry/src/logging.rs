@@ -44,7 +44,7 @@ pub enum LoggingError {
     },
     /// A subscriber is installed already.
     #[error("logging was started twice")]
-    Twice,
+    AlreadyStarted,
 }
 
 /// Checks a filter such as `info` or `info,replica=debug` without starting anything.
@@ -60,8 +60,8 @@ impl Levels {
     /// Writes the lines that `filter` selects from now on. The filter has the same form as for
     /// [`init`].
     pub fn set(&self, filter: &str) -> Result<(), LoggingError> {
-        let set = self.0.reload(parse(filter)?);
-        set.map_err(|reason| LoggingError::Filter {
+        let result = self.0.reload(parse(filter)?);
+        result.map_err(|reason| LoggingError::Filter {
             filter: filter.to_owned(),
             reason: reason.to_string(),
         })
@@ -77,7 +77,7 @@ pub fn init(
     stdout: QueuedOutput,
 ) -> Result<Levels, LoggingError> {
     let filter = parse(filter)?;
-    let text = match format {
+    let is_text = match format {
         Format::Text => true,
         Format::Json => false,
         Format::Auto => io::stdout().is_terminal(),
@@ -85,9 +85,9 @@ pub fn init(
     let stream = Stream {
         open: move || stdout.clone(),
         journal: journal::is_journal(&io::stdout()),
-        json: !text,
+        json: !is_text,
     };
-    let lines = if text {
+    let lines = if is_text {
         as_text(io::stdout().is_terminal(), stream)
     } else {
         as_json(stream)
@@ -95,7 +95,7 @@ pub fn init(
     let (subscriber, levels) = subscriber(filter, lines, traces);
     subscriber
         .try_init()
-        .map_err(|_twice| LoggingError::Twice)?;
+        .map_err(|_twice| LoggingError::AlreadyStarted)?;
     Ok(levels)
 }
 

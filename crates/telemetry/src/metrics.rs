@@ -188,13 +188,13 @@ impl Metrics {
 
     /// Each metric as `name kind label,label`, sorted: the lines of `metrics.txt`.
     pub fn catalogue(&self) -> Vec<String> {
-        let mut lines: Vec<String> = self.registry.gather().iter().map(line).collect();
+        let mut lines: Vec<String> = self.registry.gather().iter().map(catalogue_line).collect();
         lines.sort();
         lines
     }
 }
 
-fn line(family: &prometheus::proto::MetricFamily) -> String {
+fn catalogue_line(family: &prometheus::proto::MetricFamily) -> String {
     let kind = format!("{:?}", family.get_field_type()).to_lowercase();
     let labels: Vec<&str> = family
         .get_metric()
@@ -283,7 +283,7 @@ The canary (port 7310) and the backups (port 7320) have their own:
     #[test]
     fn the_manual_has_every_metric_with_its_meaning() {
         let row = |family: &prometheus::proto::MetricFamily| {
-            let listed = line(family);
+            let listed = catalogue_line(family);
             let mut words = listed.split(' ');
             let (name, kind) = (words.next().unwrap(), words.next().unwrap());
             let labels = words.next().unwrap_or_default().replace(',', ", ");

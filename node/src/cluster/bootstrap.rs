@@ -42,7 +42,7 @@ impl InitialMembers {
                 "the members must be the nodes of the manifest, each once",
             ));
         }
-        let node = |member: Member| {
+        let check_member = |member: Member| {
             let Member {
                 ordinal,
                 name,
@@ -72,7 +72,7 @@ impl InitialMembers {
         };
         members
             .into_iter()
-            .map(node)
+            .map(check_member)
             .collect::<Result<_, _>>()
             .map(Self)
     }
@@ -116,17 +116,17 @@ impl InitialMembers {
     /// release did if the members were not asked.
     pub(crate) async fn found(&self, core: &Arc<Core>) -> Result<Support, Status> {
         if core.initialized() {
-            return Ok(Support::FIRST);
+            return Ok(Support::FIRST_RELEASE);
         }
         let hash = self.hash();
         core.disk
             .admitted
             .agree(hash)
             .map_err(|error| admit_status(core, &error))?;
-        let others = self.0.iter();
-        let others = others.filter(|(ordinal, _)| **ordinal != core.whoami.ordinal);
-        let mut support = Support::OWN;
-        for (ordinal, node) in others {
+        let peers = self.0.iter();
+        let peers = peers.filter(|(ordinal, _)| **ordinal != core.whoami.ordinal);
+        let mut support = Support::THIS_RELEASE;
+        for (ordinal, node) in peers {
             let response = core.peers.agree(*ordinal, node, hash).await;
             let peer_support = response.map_err(|why| {
                 Status::failed_precondition(format!(
@@ -145,7 +145,7 @@ impl InitialMembers {
 }
 
 /// Whether this node is new and starts with the members that have this hash.
-pub(crate) fn agree(core: &Core, members: Hash) -> Result<(), Status> {
+pub(crate) fn agree(core: &Core, members_hash: Hash) -> Result<(), Status> {
     if core.initialized() {
         return Err(Status::failed_precondition(
             "this node belongs to a cluster already; a node that lost its directory must be replaced",
@@ -153,7 +153,7 @@ pub(crate) fn agree(core: &Core, members: Hash) -> Result<(), Status> {
     }
     core.disk
         .admitted
-        .agree(members)
+        .agree(members_hash)
         .map_err(|error| admit_status(core, &error))?;
     // A cluster that begins now has no freeze yet.
     core.disk.freeze.mark_synced();

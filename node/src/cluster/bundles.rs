@@ -31,7 +31,7 @@ where
     E: From<Status> + Send + 'static,
 {
     let task_core = Arc::clone(core);
-    core.bundles.run(move || work(&task_core)).await?
+    core.bundle_checks.run(move || work(&task_core)).await?
 }
 
 /// Removes repeated versions from a bundle. The bundle is refused if a version is neither the pinned one nor signed by
@@ -63,29 +63,29 @@ pub(crate) fn dedup_and_verify(bundle: &mut v1::Bundle, genesis: Hash) -> Result
 }
 
 /// Checks that every version is signed by the authority of the first one, or by an authority that follows from it.
-fn check_all_signed(first: Manifest, mut unsigned: Vec<SignedNote>) -> Result<(), Status> {
-    let mut known = vec![first];
+fn check_all_signed(genesis: Manifest, mut unsigned: Vec<SignedNote>) -> Result<(), Status> {
+    let mut chain = vec![genesis];
     // The number of authorities that the remaining versions were already checked against.
-    let mut tried = 0;
+    let mut tried_count = 0;
     while !unsigned.is_empty() {
-        let authorities = known.get(tried..).unwrap_or_default();
+        let untried = chain.get(tried_count..).unwrap_or_default();
         let (signed, rest): (Vec<_>, Vec<_>) = unsigned.into_iter().partition(|note| {
-            let mut authorities = authorities.iter();
-            authorities.any(|version| version.endorses(note).is_ok())
+            let mut untried = untried.iter();
+            untried.any(|version| version.endorses(note).is_ok())
         });
         unsigned = rest;
-        tried = known.len();
+        tried_count = chain.len();
         let Some(unsigned_note) = unsigned.first() else {
             return Ok(());
         };
         for note in &signed {
             let version = parse_manifest(note)?;
-            if !known.iter().any(|other| same_authority(other, &version)) {
-                known.push(version);
+            if !chain.iter().any(|other| same_authority(other, &version)) {
+                chain.push(version);
             }
         }
-        if known.len() == tried {
-            let why = known
+        if chain.len() == tried_count {
+            let why = chain
                 .last()
                 .and_then(|last| last.endorses(unsigned_note).err());
             let why = why.map(|why| format!(": {why}")).unwrap_or_default();

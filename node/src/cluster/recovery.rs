@@ -37,12 +37,15 @@ pub(crate) struct Succession {
 
 /// Opens the chain of versions in a bundle and checks it against the pinned manifest. This takes a while and should run
 /// in [`bundles::run_throttled`].
-pub(crate) fn open(core: &Core, mut bundle: v1::Bundle) -> Result<(Bundle, Election), Status> {
+pub(crate) fn open_bundle(
+    core: &Core,
+    mut bundle: v1::Bundle,
+) -> Result<(Bundle, Election), Status> {
     bundles::dedup_and_verify(&mut bundle, core.whoami.genesis)?;
     let bundle = proto::convert::bundle::from_wire(bundle)
         .ok_or_else(|| Status::invalid_argument("a manifest of the bundle is not a note"))?;
-    let pinned = Fingerprint::of(core.whoami.genesis);
-    let election = Election::open(&bundle, pinned).map_err(|error| {
+    let fingerprint = Fingerprint::of(core.whoami.genesis);
+    let election = Election::open(&bundle, fingerprint).map_err(|error| {
         Status::permission_denied(format!(
             "the bundle does not belong to the election that this node has pinned: {error}"
         ))
@@ -57,7 +60,7 @@ pub(crate) fn check(
     bundle: v1::Bundle,
     members: Vec<v1::Member>,
 ) -> Result<Succession, Status> {
-    let (bundle, election) = open(core, bundle)?;
+    let (bundle, election) = open_bundle(core, bundle)?;
     let origin = &core.whoami.origin;
     let recovery = election.versions().iter().find_map(|version| {
         let manifest = version.manifest();
@@ -121,10 +124,10 @@ impl Succession {
         if note.is_none() {
             return Err(conflict("no earlier leaf derives it"));
         }
-        let at = core.command_time();
+        let time = core.command_time();
         let command = match leaf.manifest() {
-            Some(manifest) => Command::manifest(at, entry, self.files_of(manifest)),
-            None => Command::note(at, entry),
+            Some(manifest) => Command::manifest(time, entry, self.files_of(manifest)),
+            None => Command::note(time, entry),
         };
         let outcome = submission::record_first(core, command, RuleLevel::FIRST).await?;
         if let Outcome::Refused { refusal, .. } = &outcome {
@@ -178,7 +181,7 @@ impl Succession {
 /// If another node leads, this node applies the leaf a moment later.
 async fn wait_applied(core: &Core, size: TreeSize) {
     let mut applied = core.replica.applied_watch();
-    let _ended = applied
+    let _closed = applied
         .wait_for(|applied| applied.tree_size >= size.get())
         .await;
 }

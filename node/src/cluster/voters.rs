@@ -37,18 +37,18 @@ async fn follow_manifest(core: &Arc<Core>) {
     }
     let nodes = active.nodes().iter().map(|line| line.ordinal).collect();
     let _guard = core.orders.execution_lock.lock().await;
-    let leader = cluster_status(core, None);
-    let Some(voters) = next_voters(&leader, &nodes) else {
+    let status = cluster_status(core, None);
+    let Some(voters) = next_voters(&status, &nodes) else {
         return;
     };
     // A newer version may already be active, because a new leader may not have applied all entries yet.
-    let confirmed = core.replica.read_barrier().await.is_ok();
+    let is_current = core.replica.read_barrier().await.is_ok();
     let members = core.read(|_, view| ManifestMembers::read(view)).await;
-    let (true, Ok(Some(members))) = (confirmed, members) else {
+    let (true, Ok(Some(members))) = (is_current, members) else {
         return;
     };
     let (version, order) = (members.version(), OrderVerb::Voters(voters));
-    match change(core, &members, leader.membership_index, &order).await {
+    match change(core, &members, status.membership_index, &order).await {
         Ok(()) => tracing::info!(%order, version, "the voters follow the manifest"),
         Err(why) => tracing::info!(%order, version, code = why.code, %why, "the voters stay"),
     }

@@ -28,14 +28,14 @@ const PRECISION: Duration = Duration::from_secs(2);
 impl Core {
     /// The time for a new command. If the cluster's time is unknown, it is 0, which leaves the log's time as it is.
     pub(crate) fn command_time(&self) -> UnixMillis {
-        self.cluster_time().map(millis).unwrap_or_default()
+        self.cluster_time().map(to_millis).unwrap_or_default()
     }
 
     /// The time for reads that are compared with times in the log. If the cluster's time is unknown, it is this
     /// node's.
     pub(crate) fn now(&self) -> UnixMillis {
         self.cluster_time()
-            .map_or_else(|| self.clock.millis(), millis)
+            .map_or_else(|| self.clock.millis(), to_millis)
     }
 
     /// [`Self::now`] in whole seconds.
@@ -45,16 +45,16 @@ impl Core {
 
     /// The cluster's time since the Unix epoch; `None` while no other node has confirmed or outvoted this node's clock.
     pub(crate) fn cluster_time(&self) -> Option<Duration> {
-        let (own, uptime) = (self.clock.since_epoch(), self.uptime());
-        let cluster_time = self.observed().clocks.cluster_time(own, uptime);
+        let (own_time, uptime) = (self.clock.since_epoch(), self.uptime());
+        let cluster_time = self.observed().clocks.cluster_time(own_time, uptime);
         cluster_time.or_else(|| {
-            let members = self.replica.read_status(|it| it.members.nodes.len());
-            (members == 1).then_some(own)
+            let node_count = self.replica.read_status(|it| it.members.nodes.len());
+            (node_count == 1).then_some(own_time)
         })
     }
 }
 
-fn millis(time: Duration) -> UnixMillis {
+fn to_millis(time: Duration) -> UnixMillis {
     UnixMillis::new(u64::try_from(time.as_millis()).unwrap_or(u64::MAX))
 }
 
@@ -84,18 +84,18 @@ impl ClockSample {
 }
 
 impl PeerClocks {
-    /// Records the time that a peer has sent while this node's clock showed `own`.
+    /// Records the time that a peer has sent while this node's clock showed `own_time`.
     pub(crate) fn record(
         &mut self,
         peer: u64,
         peer_time: UnixSeconds,
-        own: Duration,
+        own_time: Duration,
         uptime: Duration,
     ) {
         let time = Duration::from_secs(peer_time.get());
         self.readings.insert(peer, ClockSample { time, uptime });
-        if time.abs_diff(own).as_secs() <= MAX_LEAD_SECONDS {
-            let time = time.min(own);
+        if time.abs_diff(own_time).as_secs() <= MAX_LEAD_SECONDS {
+            let time = time.min(own_time);
             self.agreement = Some(ClockSample { time, uptime });
         }
     }
@@ -113,8 +113,8 @@ impl PeerClocks {
     }
 
     /// The cluster's time, by the table at the head of this file.
-    fn cluster_time(&self, own: Duration, uptime: Duration) -> Option<Duration> {
-        let mut times: Vec<Duration> = self.times(uptime).chain([own]).collect();
+    fn cluster_time(&self, own_time: Duration, uptime: Duration) -> Option<Duration> {
+        let mut times: Vec<Duration> = self.times(uptime).chain([own_time]).collect();
         if times.len() == 1 || times.len().is_multiple_of(2) {
             times.extend(self.agreement.map(|reading| reading.time_at(uptime)));
         }
@@ -123,8 +123,8 @@ impl PeerClocks {
         }
         times.sort_unstable();
         let median = *times.get(times.len().saturating_sub(1) >> 1)?;
-        let is_accurate = own.abs_diff(median) <= PRECISION;
-        Some(if is_accurate { own } else { median })
+        let is_accurate = own_time.abs_diff(median) <= PRECISION;
+        Some(if is_accurate { own_time } else { median })
     }
 }
 

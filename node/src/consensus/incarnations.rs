@@ -12,28 +12,28 @@ use crate::process::lock;
 
 /// Looks up a node's incarnation. A node that has left keeps its incarnation, because ordinals are never used again.
 pub(crate) fn member_lookup(status: watch::Receiver<ReplicaStatus>) -> IncarnationLookup {
-    let known = Mutex::new(KnownIncarnations::default());
+    let cache = Mutex::new(KnownIncarnations::default());
     Arc::new(move |ordinal| {
-        let mut known = lock(&known);
-        known.update(&status.borrow());
-        known.incarnations.get(&ordinal).cloned()
+        let mut cache = lock(&cache);
+        cache.update(&status.borrow());
+        cache.incarnations.get(&ordinal).cloned()
     })
 }
 
 #[derive(Debug, Default)]
 struct KnownIncarnations {
     /// The log position of the membership that was read last.
-    at: Option<u64>,
+    log_index: Option<u64>,
     incarnations: BTreeMap<u64, String>,
 }
 
 impl KnownIncarnations {
     fn update(&mut self, status: &ReplicaStatus) {
         let committed = status.committed.max(status.applied);
-        if status.membership_index == self.at || status.membership_index > committed {
+        if status.membership_index == self.log_index || status.membership_index > committed {
             return;
         }
-        self.at = status.membership_index;
+        self.log_index = status.membership_index;
         let nodes = status.members.nodes.iter();
         let incarnations = nodes.map(|(ordinal, node)| (*ordinal, node.incarnation.clone()));
         self.incarnations.extend(incarnations);

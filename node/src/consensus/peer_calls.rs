@@ -47,13 +47,13 @@ pub(crate) struct Support {
 }
 
 impl Support {
-    pub(crate) const OWN: Self = Self {
+    pub(crate) const THIS_RELEASE: Self = Self {
         level: RuleLevel::NEWEST,
         restores_amendments: true,
     };
 
     /// What every release supports.
-    pub(crate) const FIRST: Self = Self {
+    pub(crate) const FIRST_RELEASE: Self = Self {
         level: RuleLevel::FIRST,
         restores_amendments: false,
     };
@@ -117,8 +117,8 @@ impl PeerCalls {
         match answer.await.map(|response| response.result) {
             Ok(Some(forward_response::Result::Outcome(bytes))) => match Outcome::decode(&bytes) {
                 Ok(outcome) => ForwardAnswer::Answer(outcome),
-                Err(what) => {
-                    ForwardAnswer::Lost(format!("the leader's answer is unreadable: {what}"))
+                Err(error) => {
+                    ForwardAnswer::Lost(format!("the leader's answer is unreadable: {error}"))
                 }
             },
             Ok(Some(forward_response::Result::NotLeader(_))) => ForwardAnswer::NotLeader,
@@ -128,7 +128,7 @@ impl PeerCalls {
     }
 
     /// Forwards a command of headquarters to `peer`, the presumed leader.
-    pub(crate) async fn work(
+    pub(crate) async fn forward_work(
         &self,
         peer: u64,
         command: Bytes,
@@ -140,8 +140,8 @@ impl PeerCalls {
             Ok(Some(work_response::Result::Answer(bytes))) => {
                 match serde_json::from_slice(&bytes) {
                     Ok(answer) => ForwardAnswer::Answer(answer),
-                    Err(what) => {
-                        ForwardAnswer::Lost(format!("the leader's answer is unreadable: {what}"))
+                    Err(error) => {
+                        ForwardAnswer::Lost(format!("the leader's answer is unreadable: {error}"))
                     }
                 }
             }
@@ -250,10 +250,10 @@ impl PeerCalls {
         &self,
         peer: u64,
         node: &PeerNode,
-        members: Hash,
+        members_hash: Hash,
     ) -> Result<Support, String> {
         let request = AgreeRequest {
-            members: members.as_bytes().to_vec().into(),
+            members: members_hash.as_bytes().to_vec().into(),
         };
         let call = self.call_node(peer, node, AGREE_TIMEOUT, |mut client| async move {
             client.agree(request).await

@@ -8,14 +8,14 @@ use crate::Core;
 use crate::process::tasks::every;
 
 /// The interval between two checks.
-const PERIOD: Duration = Duration::from_millis(250);
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The pause after a hand-over has failed.
-const PAUSE: Duration = Duration::from_secs(5);
+const RETRY_PAUSE: Duration = Duration::from_secs(5);
 
 /// Checks for as long as the node runs. A node that stops hands over by itself.
 pub(crate) async fn run(core: Arc<Core>) {
-    let mut tick = every(PERIOD);
+    let mut tick = every(CHECK_INTERVAL);
     let mut has_failed = false;
     while !core.draining.is_cancelled() {
         if let Some(why) = obstacle(&core).filter(|_| core.leads()) {
@@ -26,7 +26,7 @@ pub(crate) async fn run(core: Arc<Core>) {
                 Err(_) if !has_failed => {}
                 Err(error) => {
                     tracing::error!(%error, "{why}, and the hand-over has failed");
-                    tokio::time::sleep(PAUSE).await;
+                    tokio::time::sleep(RETRY_PAUSE).await;
                 }
             }
             has_failed = result.is_err();

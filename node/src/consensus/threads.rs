@@ -24,12 +24,12 @@ impl Consensus {
     /// priority over the node's other threads, because it would have to wait for them on a machine whose cores are all
     /// busy.
     pub(crate) fn start() -> Result<Self, StartError> {
-        let (is_first, is_unnamed) = (AtomicBool::new(true), AtomicBool::new(true));
+        let (is_first, is_first_name) = (AtomicBool::new(true), AtomicBool::new(true));
         tokio::runtime::Builder::new_multi_thread()
             .worker_threads(1)
             .max_blocking_threads(8)
             .thread_name_fn(move || {
-                let is_worker = is_unnamed.swap(false, Ordering::Relaxed);
+                let is_worker = is_first_name.swap(false, Ordering::Relaxed);
                 if is_worker { "consensus" } else { "apply" }.to_owned()
             })
             .on_thread_start(move || {

@@ -34,9 +34,9 @@ pub(crate) fn parse_request(request: &CosignRequest) -> Option<Asked> {
     })
 }
 
-/// Answers a request from node `from`. This node's own rounds also send requests.
-pub(crate) async fn answer(core: &Arc<Core>, from: u64, tree: Asked) -> CosignAnswer {
-    let result = try_sign(core, from, tree).await;
+/// Answers a request from node `caller`. This node's own rounds also send requests.
+pub(crate) async fn answer(core: &Arc<Core>, caller: u64, tree: Asked) -> CosignAnswer {
+    let result = try_sign(core, caller, tree).await;
     let refusal = result.as_ref().err().copied();
     // A refusal because this node has already signed a larger tree is no problem.
     let refusal = refusal.filter(|refusal| *refusal != Refusal::Behind);
@@ -44,7 +44,7 @@ pub(crate) async fn answer(core: &Arc<Core>, from: u64, tree: Asked) -> CosignAn
     result
 }
 
-async fn try_sign(core: &Arc<Core>, from: u64, tree: Asked) -> CosignAnswer {
+async fn try_sign(core: &Arc<Core>, caller: u64, tree: Asked) -> CosignAnswer {
     if !wait_flushed(core, tree.size).await {
         return Err(Refusal::NotYet);
     }
@@ -54,7 +54,7 @@ async fn try_sign(core: &Arc<Core>, from: u64, tree: Asked) -> CosignAnswer {
     let task_core = Arc::clone(core);
     let decision = permit.run(move || {
         let state = task_core.replica.state();
-        state.read_at_once(|tables| decide(&task_core, &View::new(tables), from, tree))
+        state.read_at_once(|tables| decide(&task_core, &View::new(tables), caller, tree))
     });
     match decision.await {
         Ok(Ok(result)) => result,
@@ -72,10 +72,10 @@ async fn try_sign(core: &Arc<Core>, from: u64, tree: Asked) -> CosignAnswer {
 /// The answer as a message.
 pub(crate) fn response(core: &Core, result: CosignAnswer) -> CosignResponse {
     let is_behind = result == Err(Refusal::Behind);
-    let signed = is_behind.then(|| core.disk.cosigner.last_size().get());
+    let signed_size = is_behind.then(|| core.disk.cosigner.last_size().get());
     CosignResponse {
         clock_unix_seconds: core.clock.seconds().get(),
-        last_signed_size: signed.unwrap_or_default(),
+        last_signed_size: signed_size.unwrap_or_default(),
         result: Some(match result {
             Ok(line) => cosign_response::Result::Cosignature(line.to_string()),
             Err(refusal) => cosign_response::Result::Refusal(refusal.into()),
@@ -102,7 +102,7 @@ async fn wait_flushed(core: &Core, size: TreeSize) -> bool {
 fn decide<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
-    from: u64,
+    caller: u64,
     tree: Asked,
 ) -> Result<CosignAnswer, cosigner::CosignError> {
     // Leaves that are being imported from a lost log are never signed on their own. Under this node's origin, the
@@ -144,12 +144,12 @@ fn decide<T: Tables>(
             Ok(line)
         }
         Answer::Stopped => Err(Refusal::Stopped),
-        Answer::Declined(decision) => handle_declined(core, from, tree, decision),
+        Answer::Declined(decision) => handle_declined(core, caller, tree, decision),
     })
 }
 
 /// Acts on a decision not to sign.
-fn handle_declined(core: &Core, from: u64, tree: Asked, decision: Decision) -> CosignAnswer {
+fn handle_declined(core: &Core, caller: u64, tree: Asked, decision: Decision) -> CosignAnswer {
     match decision {
         Decision::Behind { .. } => Err(Refusal::Behind),
         Decision::Clock { ahead_seconds } => {
@@ -163,7 +163,7 @@ fn handle_declined(core: &Core, from: u64, tree: Asked, decision: Decision) -> C
         // (`gossip::compare_request`).
         Decision::Mismatch { own } => {
             let (size, root) = (tree.size, tree.root);
-            tracing::warn!(peer = from, %size, ?root, ?own, "a peer requested a signature for another tree than this node has");
+            tracing::warn!(peer = caller, %size, ?root, ?own, "a peer requested a signature for another tree than this node has");
             Err(Refusal::Mismatch)
         }
         Decision::Rewrite { signed, own } => {

@@ -38,7 +38,7 @@ const MAX_RECORD: usize = 1 + note::Limits::CHECKPOINT.bytes;
 const HEADER_BYTES: u64 = 12;
 
 /// Bytes of a record between its length and its checkpoint.
-const SUM_AND_GRADE: u8 = 9;
+const PREFIX_BYTES: u8 = 9;
 
 /// The number of bytes per read when the file is opened.
 const READ_AHEAD: usize = 256 * 1024;
@@ -86,16 +86,16 @@ pub(crate) struct Checkpoints {
 struct RecordFile {
     file: File,
     /// The end of the records in the file.
-    written: u64,
+    written_end: u64,
     /// The records that follow them.
     unwritten: Vec<u8>,
     end: u64,
     /// The position of the newest record for each covered size.
     positions: BTreeMap<TreeSize, RecordPosition>,
     /// The sizes whose checkpoint is final.
-    finals: BTreeSet<TreeSize>,
+    final_sizes: BTreeSet<TreeSize>,
     /// The newest size that the strong quorum has cosigned.
-    strong: TreeSize,
+    strong_size: TreeSize,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -140,15 +140,15 @@ impl Checkpoints {
         let length = file.metadata()?.len();
         let mut store = RecordFile {
             file,
-            written: 0,
+            written_end: 0,
             unwritten: Vec::new(),
             end: 0,
             positions: BTreeMap::new(),
-            finals: BTreeSet::new(),
-            strong: TreeSize::ZERO,
+            final_sizes: BTreeSet::new(),
+            strong_size: TreeSize::ZERO,
         };
         store.scan(length)?;
-        store.written = store.end;
+        store.written_end = store.end;
         if store.end < length {
             let bytes = length.saturating_sub(store.end);
             tracing::warn!(
@@ -184,13 +184,13 @@ impl Checkpoints {
                 return Err(InsertError::Contradiction { size });
             }
             Some(stored) => {
-                let before = stored.lines().len();
+                let line_count = stored.lines().len();
                 let merged = signed
                     .lines()
                     .iter()
                     .cloned()
                     .fold(stored, SignedCheckpoint::with_line);
-                if merged.lines().len() == before {
+                if merged.lines().len() == line_count {
                     return Ok(InsertResult::Known);
                 }
                 merged
@@ -199,13 +199,13 @@ impl Checkpoints {
         store.append(&merged, grade(&merged))?;
         self.unflushed.notify_one();
         self.newest.send_if_modified(|newest| {
-            let newer = newest
+            let is_newer = newest
                 .as_ref()
                 .is_none_or(|newest| newest.checkpoint().size <= size);
-            if newer {
+            if is_newer {
                 *newest = Some(Arc::new(merged));
             }
-            newer
+            is_newer
         });
         Ok(InsertResult::Added)
     }
@@ -220,12 +220,12 @@ impl Checkpoints {
         let _guard = lock(&self.write_lock);
         let (records, offset, end) = {
             let store = lock(&self.store);
-            (store.unwritten.clone(), store.written, store.end)
+            (store.unwritten.clone(), store.written_end, store.end)
         };
         self.writer.write_all_at(&records, offset)?;
         let mut store = lock(&self.store);
         store.unwritten.drain(..records.len());
-        store.written = end;
+        store.written_end = end;
         Ok(())
     }
 
@@ -256,8 +256,8 @@ impl Checkpoints {
     /// The first published checkpoint whose tree contains this leaf.
     pub(crate) fn covering(&self, leaf: LeafIndex) -> io::Result<Option<SignedCheckpoint>> {
         let store = lock(&self.store);
-        let first = store.covering(leaf);
-        first.map_or(Ok(None), |size| store.read(size))
+        let first_size = store.size_covering(leaf);
+        first_size.map_or(Ok(None), |size| store.read(size))
     }
 
     /// The size and bytes of the first checkpoint of this level whose tree contains the leaf. All receipts of a
@@ -268,11 +268,12 @@ impl Checkpoints {
         level: ReceiptLevel,
     ) -> io::Result<Option<(TreeSize, Vec<u8>)>> {
         let store = lock(&self.store);
-        let first = match level {
-            ReceiptLevel::Receipt => store.covering(leaf),
-            ReceiptLevel::Final => store.finals.range(leaf.size_with()..).next().copied(),
+        let first_size = match level {
+            ReceiptLevel::Receipt => store.size_covering(leaf),
+            ReceiptLevel::Final => store.final_sizes.range(leaf.size_with()..).next().copied(),
         };
-        let Some((size, position)) = first.and_then(|size| store.positions.get_key_value(&size))
+        let Some((size, position)) =
+            first_size.and_then(|size| store.positions.get_key_value(&size))
         else {
             return Ok(None);
         };
@@ -282,21 +283,21 @@ impl Checkpoints {
     /// The newest final checkpoint.
     pub(crate) fn newest_final(&self) -> io::Result<Option<SignedCheckpoint>> {
         let store = lock(&self.store);
-        let newest = store.finals.last();
+        let newest = store.final_sizes.last();
         newest.map_or(Ok(None), |size| store.read(*size))
     }
 
     /// The size of the newest final checkpoint; zero before the first.
     pub(crate) fn newest_final_size(&self) -> TreeSize {
         let store = lock(&self.store);
-        store.finals.last().copied().unwrap_or_default()
+        store.final_sizes.last().copied().unwrap_or_default()
     }
 
     /// The newest checkpoint that the strong quorum has cosigned, if it is larger than `size`.
     pub(crate) fn strong_above(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
         let store = lock(&self.store);
-        if store.strong > size {
-            store.read(store.strong)
+        if store.strong_size > size {
+            store.read(store.strong_size)
         } else {
             Ok(None)
         }
@@ -379,22 +380,22 @@ impl RecordFile {
         };
         self.positions.insert(size, position);
         if grade == Grade::Final {
-            self.finals.insert(size);
+            self.final_sizes.insert(size);
         }
         if grade >= Grade::Strong {
-            self.strong = self.strong.max(size);
+            self.strong_size = self.strong_size.max(size);
         }
         self.end = end;
     }
 
-    fn covering(&self, leaf: LeafIndex) -> Option<TreeSize> {
-        let mut larger = self.positions.range(leaf.size_with()..);
-        larger.next().map(|(size, _)| *size)
+    fn size_covering(&self, leaf: LeafIndex) -> Option<TreeSize> {
+        let mut sizes = self.positions.range(leaf.size_with()..);
+        sizes.next().map(|(size, _)| *size)
     }
 
     fn newest_within(&self, size: TreeSize) -> Option<TreeSize> {
-        let mut within = self.positions.range(..=size);
-        within.next_back().map(|(size, _)| *size)
+        let mut sizes = self.positions.range(..=size);
+        sizes.next_back().map(|(size, _)| *size)
     }
 
     fn newest(&self) -> io::Result<Option<SignedCheckpoint>> {
@@ -415,12 +416,12 @@ impl RecordFile {
     /// A checkpoint's bytes, if they still have their record's sum.
     fn verified_bytes(&self, position: RecordPosition) -> io::Result<Vec<u8>> {
         let mut bytes = self.bytes(RecordPosition {
-            offset: position.offset.saturating_sub(SUM_AND_GRADE.into()),
-            length: position.length.saturating_add(SUM_AND_GRADE.into()),
+            offset: position.offset.saturating_sub(PREFIX_BYTES.into()),
+            length: position.length.saturating_add(PREFIX_BYTES.into()),
         })?;
         match bytes.split_first_chunk() {
             Some((sum, content)) if checksum(content) == *sum => {
-                Ok(bytes.split_off(SUM_AND_GRADE.into()))
+                Ok(bytes.split_off(PREFIX_BYTES.into()))
             }
             Some(_) | None => Err(io::Error::other("a checkpoint's record is damaged")),
         }
@@ -428,7 +429,7 @@ impl RecordFile {
 
     fn bytes(&self, position: RecordPosition) -> io::Result<Vec<u8>> {
         let mut bytes = vec![0; position.length];
-        match position.offset.checked_sub(self.written) {
+        match position.offset.checked_sub(self.written_end) {
             None => self.file.read_exact_at(&mut bytes, position.offset)?,
             Some(offset) => {
                 let mut unwritten = io::Cursor::new(&self.unwritten);

@@ -19,16 +19,16 @@ const CALLER_WINDOW: Duration = Duration::from_secs(10);
 
 /// The leader's record of the other nodes, and a follower's request that it has not completed.
 #[derive(Debug, Default)]
-pub(crate) struct Completions(Mutex<CompletionRecord>);
+pub(crate) struct Completions(Mutex<CompletionState>);
 
 #[derive(Debug, Default)]
-struct CompletionRecord {
+struct CompletionState {
     /// The tree of the last request that contained this node's line.
-    requested: TreeSize,
+    requested_size: TreeSize,
     /// The largest tree that each node has signed in answer to such a request, by the node's name.
     signed: BTreeMap<String, TreeSize>,
     /// When each node last forwarded a note, by its ordinal.
-    forwarded: BTreeMap<u64, Duration>,
+    forwarded_at: BTreeMap<u64, Duration>,
     /// The checkpoint of the last request that this node signed without completing it, and its line.
     deferred: Option<(Bytes, SignatureLine)>,
 }
@@ -36,52 +36,49 @@ struct CompletionRecord {
 impl Completions {
     /// Records that the other nodes are asked about this tree, with this node's line.
     pub(crate) fn record_request(&self, size: TreeSize) {
-        self.record().requested = size;
+        self.state().requested_size = size;
     }
 
     /// Records that a node has answered such a request with its line.
     pub(crate) fn record_signature(&self, node: &str, size: TreeSize) {
-        let mut record = self.record();
-        let signed = record.signed.entry(node.to_owned()).or_default();
+        let mut state = self.state();
+        let signed = state.signed.entry(node.to_owned()).or_default();
         *signed = size.max(*signed);
     }
 
     /// Whether the other nodes were asked about this tree or a later one, with this node's line.
     pub(crate) fn was_requested(&self, size: TreeSize) -> bool {
-        self.record().requested >= size
+        self.state().requested_size >= size
     }
 
     /// Whether a node has completed a checkpoint of at least this size.
     pub(crate) fn has_completed(&self, node: &str, size: TreeSize) -> bool {
-        let record = self.record();
-        record
-            .signed
-            .get(node)
-            .is_some_and(|signed| *signed >= size)
+        let state = self.state();
+        state.signed.get(node).is_some_and(|signed| *signed >= size)
     }
 
     /// Records that a node has forwarded a note.
     pub(crate) fn record_caller(&self, node: u64, now: Duration) {
-        self.record().forwarded.insert(node, now);
+        self.state().forwarded_at.insert(node, now);
     }
 
     /// Whether a caller may be waiting for a receipt at a node.
     pub(crate) fn has_callers(&self, node: u64, now: Duration) -> bool {
-        let forwarded = self.record().forwarded.get(&node).copied();
-        forwarded.is_some_and(|at| now.saturating_sub(at) <= CALLER_WINDOW)
+        let forwarded_at = self.state().forwarded_at.get(&node).copied();
+        forwarded_at.is_some_and(|at| now.saturating_sub(at) <= CALLER_WINDOW)
     }
 
     /// Keeps a signed request in place of the one before. The leader may die before it sends the checkpoint.
     pub(crate) fn defer(&self, checkpoint: Bytes, line: SignatureLine) {
-        self.record().deferred = Some((checkpoint, line));
+        self.state().deferred = Some((checkpoint, line));
     }
 
     /// Removes and returns that request.
     pub(crate) fn take_deferred(&self) -> Option<(Bytes, SignatureLine)> {
-        self.record().deferred.take()
+        self.state().deferred.take()
     }
 
-    fn record(&self) -> MutexGuard<'_, CompletionRecord> {
+    fn state(&self) -> MutexGuard<'_, CompletionState> {
         lock(&self.0)
     }
 }

@@ -79,7 +79,7 @@ struct CosignerMemory {
     /// The newest line that this process has signed, with its content.
     line: Option<(LastSigned, SignatureLine)>,
     /// When the flush began that is in progress.
-    flushing: Option<Instant>,
+    flush_start: Option<Instant>,
     /// Why this node no longer signs.
     stopped: Option<CosigningStop>,
 }
@@ -107,18 +107,18 @@ pub enum CosignError {
 }
 
 impl<F: SealedFile> Cosigner<F> {
-    /// Opens the record of what the key has signed. `fresh` means that the data directory has no owner yet. Only then
+    /// Opens the record of what the key has signed. `is_fresh` means that the data directory has no owner yet. Only then
     /// may the record be missing, because without it the key could sign contradicting trees.
     pub fn open(
         key: CosignerKey,
         origin: Origin,
         files: (F, F),
-        fresh: bool,
+        is_fresh: bool,
     ) -> Result<Self, StartError> {
         let (state, stop) = files;
         let text = state.read_sealed()?;
         let last = match text.as_deref() {
-            None if fresh => {
+            None if is_fresh => {
                 state.replace_sealed(EMPTY_STATE)?;
                 None
             }
@@ -147,7 +147,7 @@ impl<F: SealedFile> Cosigner<F> {
             memory: Mutex::new(CosignerMemory {
                 last,
                 line: None,
-                flushing: None,
+                flush_start: None,
                 stopped,
             }),
         })
@@ -158,13 +158,13 @@ impl<F: SealedFile> Cosigner<F> {
         self.key.verifier()
     }
 
-    /// Decides whether this node cosigns `tree`, and signs. `durable` is the size of the tree that this node's own
+    /// Decides whether this node cosigns `tree`, and signs. `durable_size` is the size of the tree that this node's own
     /// disk stores completely. `root_at` gives its own root at a size. `on_sign` is called before each signature, one at
     /// a time. Blocks for an fsync.
     pub fn consider(
         &self,
         tree: Asked,
-        durable: TreeSize,
+        durable_size: TreeSize,
         root_at: impl Fn(TreeSize) -> Result<Option<Hash>, Fault>,
         clocks: Clocks,
         on_sign: impl FnOnce(&Event),
@@ -175,7 +175,7 @@ impl<F: SealedFile> Cosigner<F> {
         }
         let last = lock(&self.memory).last;
         let own_root = |size: TreeSize| {
-            if size <= durable {
+            if size <= durable_size {
                 root_at(size)
             } else {
                 Ok(None)
@@ -192,17 +192,17 @@ impl<F: SealedFile> Cosigner<F> {
                 // Without this flush, a power failure could erase the record of this signature. If the log or the
                 // directory was then replaced, the node could sign another root for the same size.
                 if last != Some(state) {
-                    lock(&self.memory).flushing = Some(Instant::now());
+                    lock(&self.memory).flush_start = Some(Instant::now());
                     let flushed = files.state.overwrite_sealed(&state.to_text());
-                    lock(&self.memory).flushing = None;
+                    lock(&self.memory).flush_start = None;
                     flushed?;
                 }
                 // From here on, the disk records the signature. If the process crashes before the signature leaves it,
                 // one round is lost, but there is never a second root for this size.
-                on_sign(&Event::cosigned(tree.size, &tree.root, durable));
+                on_sign(&Event::cosigned(tree.size, &tree.root, durable_size));
                 let mut memory = lock(&self.memory);
                 memory.last = Some(state);
-                Ok(Answer::Signed(self.line(&mut memory, &state)))
+                Ok(Answer::Signed(self.sign(&mut memory, &state)))
             }
             decision @ (Decision::NotYet
             | Decision::Behind { .. }
@@ -245,9 +245,9 @@ impl<F: SealedFile> Cosigner<F> {
     }
 
     /// Signs again if it has stopped for exactly this reason. Returns whether it resumed.
-    pub fn resume(&self, after: &CosigningStop) -> Result<bool, store::Error> {
+    pub fn resume(&self, lifted_stop: &CosigningStop) -> Result<bool, store::Error> {
         let files = lock(&self.files);
-        if self.stopped().as_ref() != Some(after) {
+        if self.stopped().as_ref() != Some(lifted_stop) {
             return Ok(false);
         }
         // This comes before the next signature. After a crash, the node is either still stopped or has resumed.
@@ -255,7 +255,7 @@ impl<F: SealedFile> Cosigner<F> {
         // A new reason that came during the removal stays. Its caller waits to write it.
         let removed = lock(&self.memory)
             .stopped
-            .take_if(|current| current == after);
+            .take_if(|current| current == lifted_stop);
         Ok(removed.is_some())
     }
 
@@ -267,7 +267,7 @@ impl<F: SealedFile> Cosigner<F> {
 
     /// For how long a signature has been waiting for the disk; zero if none waits.
     pub fn flushing_for(&self) -> Duration {
-        let start = lock(&self.memory).flushing;
+        let start = lock(&self.memory).flush_start;
         start.map_or(Duration::ZERO, |start| start.elapsed())
     }
 
@@ -281,11 +281,11 @@ impl<F: SealedFile> Cosigner<F> {
     pub fn last_signed(&self) -> Option<(Checkpoint, SignatureLine)> {
         let mut memory = lock(&self.memory);
         let last = memory.last?;
-        Some((self.checkpoint(&last), self.line(&mut memory, &last)))
+        Some((self.checkpoint(&last), self.sign(&mut memory, &last)))
     }
 
     /// The signature line for `state`. It is computed only once.
-    fn line(&self, memory: &mut CosignerMemory, state: &LastSigned) -> SignatureLine {
+    fn sign(&self, memory: &mut CosignerMemory, state: &LastSigned) -> SignatureLine {
         if let Some((_, line)) = memory.line.as_ref().filter(|(cached, _)| cached == state) {
             return line.clone();
         }
@@ -340,13 +340,13 @@ mod tests {
         merkle::sha256(&size.get().to_be_bytes())
     }
 
-    fn open(folder: &Path, fresh: bool) -> Result<Cosigner, StartError> {
+    fn open(folder: &Path, is_fresh: bool) -> Result<Cosigner, StartError> {
         let origin = Origin::parse("tally.example/desk").unwrap();
         let key = CosignerKey::from_seed(origin.cosigner("n1").unwrap(), [3; 32]);
         let files =
             ["cosigner.state", "cosigning.stopped"].map(|name| DurableFile::new(folder.join(name)));
         let [state, stop] = files;
-        Cosigner::open(key, origin, (state, stop), fresh)
+        Cosigner::open(key, origin, (state, stop), is_fresh)
     }
 
     fn ask(cosigner: &Cosigner, size: u64, asked_root: Hash) -> Answer {

@@ -28,7 +28,7 @@ const MAX_PER_NODE: usize = 16;
 pub(crate) struct Evidence {
     folder: PathBuf,
     /// The number of files written by this run, by the limit that they count towards.
-    written: Mutex<BTreeMap<String, usize>>,
+    file_counts: Mutex<BTreeMap<String, usize>>,
     counter: Counter,
 }
 
@@ -36,7 +36,7 @@ impl Evidence {
     pub(crate) fn new(folder: PathBuf, counter: Counter) -> Self {
         Self {
             folder,
-            written: Mutex::default(),
+            file_counts: Mutex::default(),
             counter,
         }
     }
@@ -73,31 +73,31 @@ impl Evidence {
 
     /// Counts a file towards each of these limits, if at least one of them is not reached.
     fn reserve(&self, limits: &[FileLimit]) -> bool {
-        let mut written = self.written();
+        let mut file_counts = self.file_counts();
         let has_space = |limit: &FileLimit| {
-            written.get(&limit.name).copied().unwrap_or_default() < limit.max_files
+            file_counts.get(&limit.name).copied().unwrap_or_default() < limit.max_files
         };
         if !limits.iter().any(has_space) {
             return false;
         }
         for FileLimit { name, .. } in limits {
-            let count = written.entry(name.clone()).or_default();
+            let count = file_counts.entry(name.clone()).or_default();
             *count = count.saturating_add(1);
         }
         true
     }
 
     fn release(&self, limits: &[FileLimit]) {
-        let mut written = self.written();
+        let mut file_counts = self.file_counts();
         for limit in limits {
-            if let Some(count) = written.get_mut(&limit.name) {
+            if let Some(count) = file_counts.get_mut(&limit.name) {
                 *count = count.saturating_sub(1);
             }
         }
     }
 
-    fn written(&self) -> MutexGuard<'_, BTreeMap<String, usize>> {
-        lock(&self.written)
+    fn file_counts(&self) -> MutexGuard<'_, BTreeMap<String, usize>> {
+        lock(&self.file_counts)
     }
 }
 

@@ -30,11 +30,11 @@ use crate::process::tasks::every;
 use crate::{Core, ReadError, ReadFor};
 
 /// The pause between two rounds. A split view is detected within two rounds.
-const PERIOD: Duration = Duration::from_secs(1);
+const ROUND_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Gossips for as long as the node runs.
 pub(crate) async fn run(core: Arc<Core>) {
-    let mut tick = every(PERIOD);
+    let mut tick = every(ROUND_INTERVAL);
     loop {
         tick.tick().await;
         complete_deferred(&core);
@@ -49,44 +49,44 @@ pub(crate) async fn run(core: Arc<Core>) {
 /// Exchanges information with all other nodes concurrently. Returns whether the states were equal, for each node.
 pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
     let mut matches = BTreeMap::new();
-    let Ok(own_report) = core.read_here(own_report) else {
+    let Ok(own_gossip) = core.read_here(own_gossip) else {
         return matches;
     };
-    let newest = own_report.digests.unwrap_or_default();
+    let newest = own_gossip.digests.unwrap_or_default();
     let request = GossipRequest {
-        signed: own_report.signed,
-        published: own_report.published,
-        completed: own_report.completed,
+        signed: own_gossip.signed,
+        published: own_gossip.published,
+        completed: own_gossip.completed,
         digests: Some(state_digests::leaf_digest_only(&newest)),
-        clock_unix_seconds: own_report.clock_unix_seconds,
-        freeze: own_report.freeze,
-        work: own_report.work,
-        excluded: own_report.excluded,
-        rule_level: own_report.rule_level,
+        clock_unix_seconds: own_gossip.clock_unix_seconds,
+        freeze: own_gossip.freeze,
+        work: own_gossip.work,
+        excluded: own_gossip.excluded,
+        rule_level: own_gossip.rule_level,
         compare_at: vec![state_digests::position(&newest)],
     };
     let mut calls = JoinSet::new();
     for (peer, _) in core.other_members() {
         let (core, mut request) = (Arc::clone(core), request.clone());
-        let open = state_digests::open_positions(&core, peer);
-        request.compare_at.extend(open);
+        let disputed = state_digests::open_positions(&core, peer);
+        request.compare_at.extend(disputed);
         calls.spawn(async move {
             match core.peers.gossip(peer, request).await {
-                Ok(peer_report) => {
+                Ok(peer_gossip) => {
                     core.observed().record_answer(core.uptime());
-                    record_presence(&core, peer, &peer_report);
-                    let is_new = !core.observed().was_confirmed();
+                    record_presence(&core, peer, &peer_gossip);
+                    let is_unconfirmed = !core.observed().was_confirmed();
                     let disk = &core.disk;
-                    if is_new
+                    if is_unconfirmed
                         && let Some(reason) =
-                            old_copy::detect(&disk.cosigner, &disk.log, &disk.state, &peer_report)
+                            old_copy::detect(&disk.cosigner, &disk.log, &disk.state, &peer_gossip)
                     {
                         exclude(&core, &reason);
                     }
-                    let equal =
-                        core.read_here(|core, tables| compare(core, tables, peer, peer_report));
+                    let outcome =
+                        core.read_here(|core, tables| compare(core, tables, peer, peer_gossip));
                     // If the state cannot be read, the read itself ends the node.
-                    Some((peer, equal.ok()?))
+                    Some((peer, outcome.ok()?))
                 }
                 Err(error) => {
                     tracing::debug!(peer, error, "a peer did not answer the gossip request");
@@ -103,8 +103,8 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
 }
 
 /// The information that this node sends to every peer.
-fn own_report(core: &Core, tables: &FrozenTables<'_>) -> Result<GossipResponse, Fault> {
-    let bytes = |signed: &SignedCheckpoint| Bytes::from(signed.to_bytes());
+fn own_gossip(core: &Core, tables: &FrozenTables<'_>) -> Result<GossipResponse, Fault> {
+    let encode = |signed: &SignedCheckpoint| Bytes::from(signed.to_bytes());
     let (cosigner, checkpoints) = (&core.disk.cosigner, &core.disk.checkpoints);
     let signed = cosigner.last_signed();
     let signed = signed.map(|(checkpoint, line)| SignedCheckpoint::new(checkpoint, line));
@@ -115,14 +115,14 @@ fn own_report(core: &Core, tables: &FrozenTables<'_>) -> Result<GossipResponse, 
     Ok(GossipResponse {
         digests: Some(state_digests::newest(core, tables)?),
         clock_unix_seconds: core.clock.seconds().get(),
-        signed: signed.as_ref().map(bytes).unwrap_or_default(),
+        signed: signed.as_ref().map(encode).unwrap_or_default(),
         published: checkpoints
             .newest()
             .as_deref()
-            .map(bytes)
+            .map(encode)
             .unwrap_or_default(),
         // This checkpoint may have gained its last line after larger ones were published.
-        completed: completed.as_ref().map(bytes).unwrap_or_default(),
+        completed: completed.as_ref().map(encode).unwrap_or_default(),
         freeze: core.disk.freeze.bytes().into(),
         work: true,
         excluded: is_excluded(core),
@@ -138,7 +138,7 @@ pub(crate) fn answer(
     request: GossipRequest,
 ) -> BoxFuture<'static, Result<GossipResponse, ReadError>> {
     let compare_at = request.compare_at;
-    let peer_report = GossipResponse {
+    let peer_gossip = GossipResponse {
         digests: request.digests,
         clock_unix_seconds: request.clock_unix_seconds,
         signed: request.signed,
@@ -150,14 +150,14 @@ pub(crate) fn answer(
         rule_level: request.rule_level,
         ..GossipResponse::default()
     };
-    let is_starting = peer_report.digests.is_none();
+    let is_starting = peer_gossip.digests.is_none();
     core.replica
         .read_status(|it| core.peer_records.record_stored(it));
     core.observed().record_call(core.uptime());
-    record_presence(core, from, &peer_report);
+    record_presence(core, from, &peer_gossip);
     core.read_tables(ReadFor::Node, move |core, tables| {
-        compare(core, tables, from, peer_report)?;
-        let mut own_report = own_report(core, tables)?;
+        compare(core, tables, from, peer_gossip)?;
+        let mut own_gossip = own_gossip(core, tables)?;
         let view = &View::new(tables);
         if is_starting
             && let Some(active) = core.manifests.at(view, view.tree_size()?)?
@@ -167,16 +167,16 @@ pub(crate) fn answer(
             core.peer_records
                 .find_signature(from, &line.cosigner, checkpoints);
         }
-        core.peer_records.fill_response(from, &mut own_report);
+        core.peer_records.fill_response(from, &mut own_gossip);
         if compare_at.is_empty() {
             // The request comes from an earlier release.
-            own_report.digests = own_report
+            own_gossip.digests = own_gossip
                 .digests
                 .as_ref()
                 .map(state_digests::leaf_digest_only);
         }
-        own_report.compared = state_digests::answers(core, tables, compare_at)?;
-        Ok(own_report)
+        own_gossip.compared = state_digests::answers(core, tables, compare_at)?;
+        Ok(own_gossip)
     })
 }
 
@@ -186,11 +186,11 @@ fn is_excluded(core: &Core) -> bool {
 }
 
 /// Records a peer's build, capabilities and clock as soon as they arrive.
-fn record_presence(core: &Core, from: u64, peer_report: &GossipResponse) {
-    core.observed().record_work_support(from, peer_report.work);
-    core.observed().record_excluded(from, peer_report.excluded);
-    core.record_rule_level(from, peer_report.rule_level);
-    core.record_clock(from, UnixSeconds::new(peer_report.clock_unix_seconds));
+fn record_presence(core: &Core, peer: u64, peer_gossip: &GossipResponse) {
+    core.observed().record_work_support(peer, peer_gossip.work);
+    core.observed().record_excluded(peer, peer_gossip.excluded);
+    core.record_rule_level(peer, peer_gossip.rule_level);
+    core.record_clock(peer, UnixSeconds::new(peer_gossip.clock_unix_seconds));
 }
 
 /// Compares a peer's heads and digests with this node's, and acts on differences.
@@ -198,27 +198,27 @@ fn compare(
     core: &Core,
     tables: &FrozenTables<'_>,
     from: u64,
-    peer_report: GossipResponse,
+    peer_gossip: GossipResponse,
 ) -> Result<DigestMatches, Fault> {
     let view = &View::new(tables);
     // These heads were larger than this node's tree when they arrived.
-    let due = core.gossip().due(view.tree_size()?);
-    for head in &due {
+    let due_heads = core.gossip().due(view.tree_size()?);
+    for head in &due_heads {
         heads::evaluate(core, view, head)?;
     }
-    for published in [&peer_report.completed, &peer_report.published] {
+    for published in [&peer_gossip.completed, &peer_gossip.published] {
         if !published.is_empty() {
             receive_published(core, view, from, published)?;
         }
     }
-    let digests = peer_report.digests.into_iter().chain(peer_report.compared);
-    let equal = state_digests::compare(core, tables, digests)?;
-    let head = compare_signed(core, view, from, &peer_report.signed)?;
+    let digests = peer_gossip.digests.into_iter().chain(peer_gossip.compared);
+    let matches = state_digests::compare(core, tables, digests)?;
+    let head = compare_signed(core, view, from, &peer_gossip.signed)?;
     let now = core.uptime();
-    let states = core.gossip().exchange(from, &equal, head, now);
+    let states = core.gossip().exchange(from, &matches, head, now);
     handle_comparison(core, view, from, states)?;
-    freeze::receive(core, view, from, &peer_report.freeze)?;
-    Ok(equal)
+    freeze::receive(core, view, from, &peer_gossip.freeze)?;
+    Ok(matches)
 }
 
 /// Keeps a published checkpoint from another node, after checking that it is one.
@@ -344,8 +344,8 @@ fn store_checkpoint<T: Tables>(
                 tracing::error!(%error, "the published checkpoints cannot be read");
                 None
             });
-            let mut both = known.iter().chain([&signed]);
-            let result = both.try_for_each(|head| heads::evaluate(core, view, head).map(drop));
+            let mut pair = known.iter().chain([&signed]);
+            let result = pair.try_for_each(|head| heads::evaluate(core, view, head).map(drop));
             core.stop_cosigning(
                 StopKind::TwoCheckpoints,
                 "two checkpoints of one size with different roots are published",
@@ -389,8 +389,8 @@ fn compare_signed<T: Tables>(
         return Ok(None);
     }
     core.peer_records.record_signed(from, &signed);
-    let finding = heads::evaluate(core, view, &signed)?;
-    Ok(finding.and_then(|finding| finding.own))
+    let verdict = heads::evaluate(core, view, &signed)?;
+    Ok(verdict.and_then(|verdict| verdict.own))
 }
 
 /// Acts on a comparison of states. This node stops cosigning if a majority has another state.

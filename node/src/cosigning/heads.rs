@@ -21,23 +21,23 @@ pub(crate) fn evaluate<T: Tables>(
     let size = head.checkpoint().size;
     let active = core.manifests.at(view, size)?;
     // Leaves that are being imported from a lost log have no head of this node's origin.
-    let in_force = active.filter(|active| active.manifest.origin == core.whoami.origin);
-    let Some(active) = in_force else {
+    let active = active.filter(|active| active.manifest.origin == core.whoami.origin);
+    let Some(active) = active else {
         return Ok(None);
     };
     let own = own_head(core, view, size)?;
     let keys = active.node_keys();
-    let finding = core.gossip().hear(&keys, own.as_ref(), head, core.uptime());
-    if let Some(finding) = &finding {
-        if finding.own == Some(Comparison::Differs)
+    let verdict = core.gossip().hear(&keys, own.as_ref(), head, core.uptime());
+    if let Some(verdict) = &verdict {
+        if verdict.own == Some(Comparison::Differs)
             && let Some(contradiction) = find_contradiction(core, view, &active, head)?
         {
             core.gossip().convict(&keys, &contradiction);
             save_evidence(core, &active, &contradiction);
         }
-        handle_finding(core, &active, head, finding);
+        handle_verdict(core, &active, head, verdict);
     }
-    Ok(finding)
+    Ok(verdict)
 }
 
 /// This node's own root at a size; `None` if its tree is smaller.
@@ -81,8 +81,8 @@ fn own_head<T: Tables>(
     let last = core.disk.cosigner.last_signed();
     let last = last.filter(|(signed, _)| *signed == checkpoint);
     let lines = last.map(|(_, line)| line).into_iter().chain(published);
-    let own = SignedCheckpoint::new(checkpoint, own_line);
-    Ok(Some(lines.fold(own, SignedCheckpoint::with_line)))
+    let head = SignedCheckpoint::new(checkpoint, own_line);
+    Ok(Some(lines.fold(head, SignedCheckpoint::with_line)))
 }
 
 /// Compares a head of another tree with the newest published checkpoint that this node's tree covers. This names the
@@ -93,7 +93,7 @@ fn find_contradiction<T: Tables>(
     active: &ActiveManifest,
     head: &SignedCheckpoint,
 ) -> Result<Option<Contradiction>, Fault> {
-    let (from, own_size) = (head.checkpoint().size, view.tree_size()?);
+    let (head_size, own_size) = (head.checkpoint().size, view.tree_size()?);
     let newest = core
         .disk
         .checkpoints
@@ -102,14 +102,14 @@ fn find_contradiction<T: Tables>(
             tracing::warn!(%error, "the published checkpoints cannot be read");
             None
         });
-    let Some(larger) = newest.filter(|newest| newest.checkpoint().size > from) else {
+    let Some(larger) = newest.filter(|newest| newest.checkpoint().size > head_size) else {
         return Ok(None);
     };
-    let Some(root) = view.root_at(from)? else {
+    let Some(root) = view.root_at(head_size)? else {
         return Ok(None);
     };
     // There is no proof from the empty tree, and empty trees do not differ.
-    let Ok(proof) = view.consistency(from, larger.checkpoint().size) else {
+    let Ok(proof) = view.consistency(head_size, larger.checkpoint().size) else {
         return Ok(None);
     };
     let keys: Vec<_> = active
@@ -127,24 +127,26 @@ fn save_evidence(core: &Core, active: &ActiveManifest, contradiction: &Contradic
         .save("split-view", &label, &contradiction.to_text());
 }
 
-fn handle_finding(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint, finding: &Heard) {
+fn handle_verdict(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint, verdict: &Heard) {
     let size = head.checkpoint().size;
-    if let Some(contradiction) = &finding.contradiction {
+    if let Some(contradiction) = &verdict.contradiction {
         save_evidence(core, active, contradiction);
     }
-    let own = active.node_keys();
-    let own = own.iter().find(|node| node.ordinal == core.whoami.ordinal);
-    if own.is_some_and(|own| core.gossip().is_equivocator(own)) {
+    let own_keys = active.node_keys();
+    let own_keys = own_keys
+        .iter()
+        .find(|node| node.ordinal == core.whoami.ordinal);
+    if own_keys.is_some_and(|own_keys| core.gossip().is_equivocator(own_keys)) {
         core.stop_cosigning(
             StopKind::KeyMisused,
             "this node's own key has signed two histories: a snapshot was restored, or the key is in other hands",
         );
     }
-    if finding.own != Some(Comparison::Differs) {
+    if verdict.own != Some(Comparison::Differs) {
         return;
     }
     core.metrics.root_mismatch.increment();
-    if finding.contradiction.is_none() {
+    if verdict.contradiction.is_none() {
         // This node is not in the manifest, so its own signature proves nothing to others.
         let note = head.to_bytes();
         let text = String::from_utf8_lossy(&note);
@@ -169,11 +171,11 @@ fn handle_finding(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint,
 /// The size and the nodes that signed both heads, such as `40-n1`.
 fn evidence_label(active: &ActiveManifest, contradiction: &Contradiction) -> String {
     let signers = contradiction.double_signers();
-    let both = active
+    let nodes = active
         .nodes()
         .iter()
         .filter(|line| signers.contains(&line.log) || signers.contains(&line.cosigner));
-    both.fold(contradiction.size().to_string(), |label, line| {
+    nodes.fold(contradiction.size().to_string(), |label, line| {
         format!("{label}-{}", line.id)
     })
 }

@@ -99,6 +99,6 @@ pub(crate) fn detect(
 }
 
 /// The reason if a node has signed more than its files record. It writes to disk what it signs before it signs it.
-pub(crate) fn lost_signature_reason(signed: TreeSize, last_signed: TreeSize) -> String {
-    format!("it has signed a tree of {signed} leaves and remembers one of {last_signed}")
+pub(crate) fn lost_signature_reason(signed_size: TreeSize, last_signed: TreeSize) -> String {
+    format!("it has signed a tree of {signed_size} leaves and remembers one of {last_signed}")
 }

@@ -18,10 +18,10 @@ use crate::process::blocking;
 
 /// How long it may take to compare the state with a majority. This allows for several rounds, and is shorter than an
 /// administrator's program waits for an answer.
-const TIMEOUT: Duration = Duration::from_secs(8);
+const COMPARE_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// The pause between two comparisons.
-const PAUSE: Duration = Duration::from_millis(250);
+const RETRY_PAUSE: Duration = Duration::from_millis(250);
 
 /// Resumes cosigning on this node if its state equals that of a majority.
 pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), OrderError> {
@@ -69,7 +69,7 @@ pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), OrderError> {
 /// Compares the state with the other nodes' until a majority of the manifest's nodes is known to have the same state.
 /// This node counts towards the majority.
 async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = Instant::now() + COMPARE_TIMEOUT;
     loop {
         let Some(active) = core.active_manifest_now()? else {
             return Err(CallError::NoElection.into());
@@ -79,15 +79,17 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
         let is_listed = |peer: &u64| nodes.iter().any(|node| node.ordinal == *peer);
         let compared = compared
             .iter()
-            .filter(|(peer, equal)| is_listed(peer) && has_compared(equal));
-        let (compared, equal_count) =
-            compared.fold((0_usize, 0_usize), |(compared, equal_count), (_, equal)| {
-                let is_same = equal.values().all(|equal| *equal);
+            .filter(|(peer, matches)| is_listed(peer) && covers_whole_state(matches));
+        let (compared, equal_count) = compared.fold(
+            (0_usize, 0_usize),
+            |(compared, equal_count), (_, matches)| {
+                let is_same = matches.values().all(|is_equal| *is_equal);
                 (
                     compared.saturating_add(1),
                     equal_count.saturating_add(is_same.into()),
                 )
-            });
+            },
+        );
         match core.agreement(nodes.len()) {
             // This node itself completes the majority.
             Stand::Sound if equal_count >= nodes.len() / 2 => return Ok(()),
@@ -112,13 +114,13 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
             )
             .into());
         }
-        sleep(PAUSE).await;
+        sleep(RETRY_PAUSE).await;
     }
 }
 
 /// Whether an exchange has compared the whole state, not only the part that follows from the leaves.
-fn has_compared(equal: &DigestMatches) -> bool {
-    equal
+fn covers_whole_state(matches: &DigestMatches) -> bool {
+    matches
         .keys()
         .any(|position| matches!(position, Place::Entry(_)))
 }

@@ -18,11 +18,11 @@ use crate::cosigning::checkpoints::Checkpoints;
 use crate::process::blocking;
 
 /// The pause before a checkpoint is sent again to a node that did not accept it.
-const RETRY: Duration = Duration::from_millis(200);
+const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
 /// The pause between two checkpoints for a node that has no callers, or that could complete the newest one itself
 /// ([`gossip::complete`](crate::cosigning::gossip::complete)).
-const PAUSE: Duration = Duration::from_millis(200);
+const IDLE_PAUSE: Duration = Duration::from_millis(200);
 
 /// How long a node that was asked to cosign gets to complete the checkpoint itself, before it is sent the leader's.
 const GRACE: Duration = Duration::from_millis(10);
@@ -43,7 +43,7 @@ pub(crate) async fn run(core: Arc<Core>) {
         tokio::select! {
             changed = newest.changed() => if changed.is_err() { return },
             changed = status.changed() => if changed.is_err() { return },
-            Some(done) = transfers.sending.join_next() => transfers.finish(done),
+            Some(result) = transfers.sending.join_next() => transfers.finish(result),
             () = sleep_until(due.unwrap_or_else(Instant::now)), if due.is_some() => {}
         }
     }
@@ -59,7 +59,7 @@ pub(crate) async fn flush(core: Arc<Core>) {
     let writing = async {
         loop {
             core.disk.checkpoints.inserted().await;
-            on_disk(&core, Checkpoints::write).await;
+            run_disk_io(&core, Checkpoints::write).await;
             written.notify_one();
         }
     };
@@ -67,13 +67,13 @@ pub(crate) async fn flush(core: Arc<Core>) {
         loop {
             written.notified().await;
             sleep(FLUSH_PAUSE).await;
-            on_disk(&core, Checkpoints::flush).await;
+            run_disk_io(&core, Checkpoints::flush).await;
         }
     };
     tokio::select! { () = writing => {}, () = flushing => {} }
 }
 
-async fn on_disk(core: &Arc<Core>, work: fn(&Checkpoints) -> io::Result<()>) {
+async fn run_disk_io(core: &Arc<Core>, work: fn(&Checkpoints) -> io::Result<()>) {
     let task_core = Arc::clone(core);
     if let Ok(Err(error)) = blocking::run(move || work(&task_core.disk.checkpoints)).await {
         tracing::error!(%error, "the published checkpoints could not be written to disk");
@@ -85,9 +85,9 @@ async fn on_disk(core: &Arc<Core>, work: fn(&Checkpoints) -> io::Result<()>) {
 #[derive(Default)]
 struct Transfers {
     sending: JoinSet<(u64, Option<Arc<SignedCheckpoint>>)>,
-    nodes: BTreeMap<u64, Delivery>,
+    deliveries: BTreeMap<u64, Delivery>,
     /// For each node: the oldest tree that it has not completed yet, and the end of its [`GRACE`].
-    awaited: BTreeMap<u64, (TreeSize, Instant)>,
+    grace_deadlines: BTreeMap<u64, (TreeSize, Instant)>,
     /// The nodes whose last transfer failed.
     unreachable: BTreeSet<u64>,
 }
@@ -108,38 +108,41 @@ impl Transfers {
         checkpoint: &Arc<SignedCheckpoint>,
     ) -> Option<Instant> {
         let mut due: Option<Instant> = None;
-        let others = core.other_members();
-        let is_small = others.len() < SMALL_CLUSTER;
+        let peers = core.other_members();
+        let is_small = peers.len() < SMALL_CLUSTER;
         let now = Instant::now();
         let size = checkpoint.checkpoint().size;
         // If a node is unreachable, the other could be the last survivor, so it gets every checkpoint at once.
-        let all_reached = others
+        let all_reached = peers
             .iter()
             .all(|(peer, _)| !self.unreachable.contains(peer));
-        for (peer, node) in others {
-            let completed = |size| is_small && core.completions.has_completed(&node.name, size);
+        for (peer, node) in peers {
+            let has_completed = |size| is_small && core.completions.has_completed(&node.name, size);
             if self
-                .awaited
+                .grace_deadlines
                 .get(&peer)
-                .is_some_and(|(size, _)| completed(*size))
+                .is_some_and(|(size, _)| has_completed(*size))
             {
-                self.awaited.remove(&peer);
+                self.grace_deadlines.remove(&peer);
             }
-            match self.nodes.get(&peer) {
+            match self.deliveries.get(&peer) {
                 Some(Delivery::InFlight) => continue,
                 Some(Delivery::Done { newest, since }) => {
                     if newest.as_ref() == Some(checkpoint) {
                         continue;
                     }
-                    let send_at = if completed(size) {
-                        *since + PAUSE
+                    let send_at = if has_completed(size) {
+                        *since + IDLE_PAUSE
                     } else if is_small && core.completions.was_requested(size) {
-                        self.awaited.entry(peer).or_insert((size, now + GRACE)).1
+                        self.grace_deadlines
+                            .entry(peer)
+                            .or_insert((size, now + GRACE))
+                            .1
                     } else if is_small
                         && all_reached
                         && !core.completions.has_callers(peer, core.uptime())
                     {
-                        *since + PAUSE
+                        *since + IDLE_PAUSE
                     } else {
                         now
                     };
@@ -150,14 +153,14 @@ impl Transfers {
                 }
                 None => {}
             }
-            self.nodes.insert(peer, Delivery::InFlight);
+            self.deliveries.insert(peer, Delivery::InFlight);
             let (core, checkpoint) = (Arc::clone(core), Arc::clone(checkpoint));
             self.sending.spawn(async move {
                 let bytes = checkpoint.to_bytes().into();
                 if core.peers.publish(peer, bytes).await.is_ok() {
                     return (peer, Some(checkpoint));
                 }
-                sleep(RETRY).await;
+                sleep(RETRY_PAUSE).await;
                 (peer, None)
             });
         }
@@ -166,16 +169,17 @@ impl Transfers {
 
     fn finish(
         &mut self,
-        done: Result<(u64, Option<Arc<SignedCheckpoint>>), tokio::task::JoinError>,
+        result: Result<(u64, Option<Arc<SignedCheckpoint>>), tokio::task::JoinError>,
     ) {
-        if let Ok((peer, newest)) = done {
+        if let Ok((peer, newest)) = result {
             if newest.is_some() {
                 self.unreachable.remove(&peer);
             } else {
                 self.unreachable.insert(peer);
             }
             let since = Instant::now();
-            self.nodes.insert(peer, Delivery::Done { newest, since });
+            self.deliveries
+                .insert(peer, Delivery::Done { newest, since });
         }
     }
 }

@@ -56,12 +56,12 @@ pub(crate) async fn find(
     level: ReceiptLevel,
     reader: ReadFor,
 ) -> Result<ReceiptLookup, ReadError> {
-    core.read_as(reader, move |core, view| make(core, view, leaf, level))
+    core.read_as(reader, move |core, view| build(core, view, leaf, level))
         .await
 }
 
 /// Like [`find`], from a state that is already being read.
-pub(crate) fn make<T: Tables>(
+pub(crate) fn build<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     leaf: LeafIndex,

@@ -77,22 +77,22 @@ pub(crate) fn open_positions(core: &Core, peer: u64) -> impl Iterator<Item = Sta
 pub(crate) fn compare(
     core: &Core,
     tables: &FrozenTables<'_>,
-    theirs: impl Iterator<Item = Digests>,
+    remote: impl Iterator<Item = Digests>,
 ) -> Result<DigestMatches, Fault> {
-    let mut equal = BTreeMap::new();
-    for theirs in theirs.take(MAX_POSITIONS + 1) {
-        let ours = digests_at(core, tables, position(&theirs))?;
-        let leaves = Place::Leaves(TreeSize::new(ours.tree_size));
-        let entry = Place::Entry(ours.log_index);
-        for (position, ours, theirs) in [
-            (leaves, ours.leaf_digest, theirs.leaf_digest),
-            (entry, ours.side_digest, theirs.side_digest),
+    let mut matches = BTreeMap::new();
+    for remote in remote.take(MAX_POSITIONS + 1) {
+        let local = digests_at(core, tables, position(&remote))?;
+        let leaves = Place::Leaves(TreeSize::new(local.tree_size));
+        let entry = Place::Entry(local.log_index);
+        for (position, local, remote) in [
+            (leaves, local.leaf_digest, remote.leaf_digest),
+            (entry, local.side_digest, remote.side_digest),
         ] {
-            let digests = Hash::from_slice(&ours).zip(Hash::from_slice(&theirs));
-            equal.extend(digests.map(|(ours, theirs)| (position, ours == theirs)));
+            let digests = Hash::from_slice(&local).zip(Hash::from_slice(&remote));
+            matches.extend(digests.map(|(local, remote)| (position, local == remote)));
         }
     }
-    Ok(equal)
+    Ok(matches)
 }
 
 /// This node's digests at a position. They are empty if the node has not reached it or no longer has its digest.
@@ -103,28 +103,28 @@ fn digests_at(
 ) -> Result<Digests, Fault> {
     let view = View::new(tables);
     let size = TreeSize::new(position.tree_size);
-    let leaves = if size == TreeSize::ZERO || size > view.tree_size()? {
+    let leaf_digest = if size == TreeSize::ZERO || size > view.tree_size()? {
         None
     } else {
         view.leaf_digest(size)?
     };
     let log_index = position.log_index;
-    let side = if log_index == 0 {
+    let side_digest = if log_index == 0 {
         None
     } else if tables.applied_index()? == Some(log_index) {
         Some(view.side_digest()?)
     } else {
         core.replica.side_digest_after(log_index)
     };
-    let bytes = |digest: Option<Hash>| {
+    let to_bytes = |digest: Option<Hash>| {
         digest.map_or_else(Bytes::new, |digest| {
             Bytes::copy_from_slice(digest.as_bytes())
         })
     };
     Ok(Digests {
         tree_size: position.tree_size,
-        leaf_digest: bytes(leaves),
+        leaf_digest: to_bytes(leaf_digest),
         log_index,
-        side_digest: bytes(side),
+        side_digest: to_bytes(side_digest),
     })
 }

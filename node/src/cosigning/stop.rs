@@ -119,9 +119,9 @@ impl StopKind {
     }
 
     fn from_reason(reason: &str) -> Self {
-        let mut known = LEGACY_REASONS.iter();
-        let found = known.find(|(prefix, _)| reason.starts_with(prefix));
-        found.map_or(Self::Unknown, |(_, kind)| *kind)
+        let mut entries = LEGACY_REASONS.iter();
+        let entry = entries.find(|(prefix, _)| reason.starts_with(prefix));
+        entry.map_or(Self::Unknown, |(_, kind)| *kind)
     }
 }
 

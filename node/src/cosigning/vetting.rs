@@ -38,7 +38,7 @@ impl VettedDatabase {
         }
         tracing::info!("checking a state that came as a snapshot");
         state.read_at_once(|tables| {
-            ledger::check(tables).map_err(|broken| broken.to_string())?;
+            ledger::check(tables).map_err(|error| error.to_string())?;
             let Some(published) = published.map(SignedCheckpoint::checkpoint) else {
                 return Ok(());
             };

@@ -26,12 +26,12 @@ use crate::process::start_error::StartError;
 use crate::{Core, ReadError};
 
 /// The pause after a successful request. Each request covers many leaves.
-const PERIOD: Duration = Duration::from_millis(250);
+const SUCCESS_PAUSE: Duration = Duration::from_millis(250);
 /// The pause after a failed request, and the longest that it grows to.
-const FIRST_PAUSE: Duration = Duration::from_millis(500);
-const LONGEST_PAUSE: Duration = Duration::from_secs(5);
+const MIN_RETRY_PAUSE: Duration = Duration::from_millis(500);
+const MAX_RETRY_PAUSE: Duration = Duration::from_secs(5);
 /// How long a witness may take to answer.
-const TIMEOUT: Duration = Duration::from_secs(5);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// The largest answer that is read, in bytes. An answer is a few signature lines.
 const MAX_RESPONSE_BYTES: usize = 16 * 1024;
 
@@ -98,22 +98,22 @@ impl WitnessClient {
     /// Prepares the client of a witness. It sends nothing yet.
     pub(crate) fn new(witness: &config::Witness) -> Result<Self, StartError> {
         let file = witness.ca.clone().unwrap_or_default();
-        let unusable = |reason: String| StartError::credential("witness authority", &file, &reason);
+        let ca_error = |reason: String| StartError::credential("witness authority", &file, &reason);
         let mut client = reqwest::Client::builder()
-            .timeout(TIMEOUT)
+            .timeout(REQUEST_TIMEOUT)
             .redirect(reqwest::redirect::Policy::none());
         if let Some(ca) = &witness.ca {
-            let pem = std::fs::read(ca).map_err(|error| unusable(error.to_string()))?;
-            let authority = reqwest::Certificate::from_pem(&pem)
-                .map_err(|error| unusable(error.to_string()))?;
-            client = client.tls_certs_only([authority]);
+            let pem = std::fs::read(ca).map_err(|error| ca_error(error.to_string()))?;
+            let ca_certificate = reqwest::Certificate::from_pem(&pem)
+                .map_err(|error| ca_error(error.to_string()))?;
+            client = client.tls_certs_only([ca_certificate]);
         }
         Ok(Self {
             id: witness.id.clone(),
             url: format!("{}/add-checkpoint", witness.url.as_str()),
             client: client
                 .build()
-                .map_err(|error| unusable(error.to_string()))?,
+                .map_err(|error| ca_error(error.to_string()))?,
             old_size: TreeSize::ZERO,
             signed: TreeSize::ZERO,
             backlog: Backlog::default(),
@@ -125,8 +125,8 @@ impl WitnessClient {
     pub(crate) async fn run(mut self, core: Arc<Core>) {
         let mut newest = core.disk.checkpoints.watch();
         let mut status = core.replica.watch();
-        let mut pause = FIRST_PAUSE;
-        let mut behind = false;
+        let mut pause = MIN_RETRY_PAUSE;
+        let mut was_behind = false;
         loop {
             let checkpoint = newest.borrow_and_update().clone();
             status.mark_unchanged();
@@ -137,29 +137,29 @@ impl WitnessClient {
                         .await
                     {
                         Ok(RequestResult::Signed) => {
-                            (pause, behind, self.conflict) = (FIRST_PAUSE, false, false);
-                            Some(PERIOD)
+                            (pause, was_behind, self.conflict) = (MIN_RETRY_PAUSE, false, false);
+                            Some(SUCCESS_PAUSE)
                         }
                         Ok(RequestResult::Nothing) => {
                             self.conflict = false;
                             None
                         }
                         // The first such answer tells the witness's size. If it comes again, the request has failed.
-                        Ok(RequestResult::Behind) if !behind => {
-                            behind = true;
-                            Some(PERIOD)
+                        Ok(RequestResult::Behind) if !was_behind => {
+                            was_behind = true;
+                            Some(SUCCESS_PAUSE)
                         }
-                        not_signed => {
-                            self.log_failure(&not_signed.err().unwrap_or(Failure::BehindAgain));
+                        result => {
+                            self.log_failure(&result.err().unwrap_or(Failure::BehindAgain));
                             let delay = pause;
-                            pause = pause.saturating_mul(2).min(LONGEST_PAUSE);
+                            pause = pause.saturating_mul(2).min(MAX_RETRY_PAUSE);
                             Some(delay)
                         }
                     }
                 }
                 Some(_) | None => None,
             };
-            self.measure(&core);
+            self.update_metrics(&core);
             let change = if let Some(wait) = wait {
                 sleep(wait).await;
                 Ok(())
@@ -190,7 +190,7 @@ impl WitnessClient {
 
     /// Measures how many published leaves the witness has not signed, and since when it has signed nothing. Both are 0
     /// on a node that does not lead.
-    fn measure(&mut self, core: &Core) {
+    fn update_metrics(&mut self, core: &Core) {
         let published = core.disk.checkpoints.newest_size().get();
         let signed = self.signed.get();
         let since = if core.leads() {
@@ -244,7 +244,7 @@ impl WitnessClient {
             self.old_size = self.old_size.max(size);
             return Ok(RequestResult::Nothing);
         }
-        let Some(request) = self.request(core, signed).await? else {
+        let Some(request) = self.build_request(core, signed).await? else {
             let old_size = std::mem::replace(&mut self.old_size, TreeSize::ZERO).get();
             let published = size;
             return Err(Failure::Ahead {
@@ -255,7 +255,7 @@ impl WitnessClient {
         let (status, body) = self.post(&request).await?;
         match status {
             StatusCode::OK => {
-                let line = line_of(key, signed, &body).ok_or(Failure::NoLine)?;
+                let line = parse_line(key, signed, &body).ok_or(Failure::NoLine)?;
                 let extended = signed.clone().with_line(line);
                 (self.old_size, self.signed) = (size, size);
                 gossip::publish(core, &active, extended);
@@ -289,17 +289,16 @@ impl WitnessClient {
     /// final ones.
     async fn detect_rollback(&self, core: &Arc<Core>, key: &VerifierKey) -> Result<(), Failure> {
         let checkpoints = &core.disk.checkpoints;
-        let known = [checkpoints.at_size(self.signed), checkpoints.newest_final()];
-        let known = known.into_iter().filter_map(Result::ok).flatten();
-        let signed_head = known
-            .filter(|known| known.line_of(key).is_some())
-            .max_by_key(|known| known.checkpoint().size);
-        let Some(signed_head) =
-            signed_head.filter(|signed_head| signed_head.checkpoint().size > self.old_size)
+        let heads = [checkpoints.at_size(self.signed), checkpoints.newest_final()];
+        let heads = heads.into_iter().filter_map(Result::ok).flatten();
+        let signed_head = heads
+            .filter(|head| head.line_of(key).is_some())
+            .max_by_key(|head| head.checkpoint().size);
+        let Some(signed_head) = signed_head.filter(|head| head.checkpoint().size > self.old_size)
         else {
             return Ok(());
         };
-        if let Some(request) = self.request(core, &signed_head).await? {
+        if let Some(request) = self.build_request(core, &signed_head).await? {
             self.post(&request).await?;
         }
         Err(Failure::RolledBack {
@@ -309,7 +308,7 @@ impl WitnessClient {
     }
 
     /// The body of the request; `None` if the witness saw a larger tree than this checkpoint.
-    async fn request(
+    async fn build_request(
         &self,
         core: &Arc<Core>,
         signed: &SignedCheckpoint,
@@ -349,7 +348,7 @@ fn conflict_size(status: StatusCode, body: &[u8], old: TreeSize) -> Result<TreeS
 }
 
 /// The line of this key in a witness's answer, if the line is valid.
-fn line_of(key: &VerifierKey, signed: &SignedCheckpoint, body: &[u8]) -> Option<SignatureLine> {
+fn parse_line(key: &VerifierKey, signed: &SignedCheckpoint, body: &[u8]) -> Option<SignatureLine> {
     let text = std::str::from_utf8(body).ok()?;
     let mut lines = text
         .lines()

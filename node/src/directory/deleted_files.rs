@@ -14,18 +14,18 @@ const PERIOD: Duration = Duration::from_secs(1);
 
 /// Watches for as long as the node runs. The node then signs no more receipts, and keeps serving the log for a backup.
 pub(crate) async fn watch(core: Arc<Core>) {
-    let (mut tick, mut before) = (every(PERIOD), None);
+    let (mut tick, mut last_missing) = (every(PERIOD), None);
     loop {
         tick.tick().await;
         let task_core = Arc::clone(&core);
         let missing = blocking::run(move || missing_file(&task_core.disk)).await;
         let missing = missing.ok().flatten();
-        if let Some(file) = missing.as_ref().filter(|_| missing == before) {
+        if let Some(file) = missing.as_ref().filter(|_| missing == last_missing) {
             core.observed().has_deleted_files = true;
             let reason = format!("`{file}` was deleted from its data directory");
             core.stop_cosigning(StopKind::FilesDeleted, &reason);
         }
-        before = missing;
+        last_missing = missing;
     }
 }
 

@@ -44,11 +44,11 @@ pub(crate) fn open(
     let directory = DataDir::lock(&config.data_dir)?;
     let genesis = b64::encode_hash(&whoami.genesis);
     let stored_identity = directory.expect(&genesis, whoami.origin.as_str(), whoami.ordinal)?;
-    let level = RuleLevel::new(directory.rule_level()?);
-    if level > RuleLevel::NEWEST {
+    let rule_level = RuleLevel::new(directory.rule_level()?);
+    if rule_level > RuleLevel::NEWEST {
         return Err(StartError::Identity {
             what: format!(
-                "the cluster uses rule level {level}, and this release supports only up to {}",
+                "the cluster uses rule level {rule_level}, and this release supports only up to {}",
                 RuleLevel::NEWEST
             ),
             advice: "install the release that the other nodes run",
@@ -66,7 +66,7 @@ pub(crate) fn open(
     let cosigner = Cosigner::open(keys.cosigner, keys.origin, files, stored_identity.is_none())?;
     let identity = match stored_identity {
         Some(identity) => identity,
-        None => adopt(&directory, whoami, genesis, incarnation)?,
+        None => write_identity(&directory, whoami, genesis, incarnation)?,
     };
     let admitted = Arc::new(AdmissionState::open(directory.file("admitted"))?);
     let retired = RetirementMark::open(directory.file("retired"))?;
@@ -153,8 +153,8 @@ fn is_rebuildable(damage: &StartError) -> bool {
 }
 
 /// How long this node tries to get data from the other members before it gives up, and the pause between two attempts.
-const TIMEOUT: Duration = Duration::from_mins(1);
-const PAUSE: Duration = Duration::from_millis(500);
+const RETRY_TIMEOUT: Duration = Duration::from_mins(1);
+const RETRY_PAUSE: Duration = Duration::from_millis(500);
 
 /// How long another member may take to answer at the start.
 const MEMBER_TIMEOUT: Duration = Duration::from_secs(2);
@@ -169,15 +169,15 @@ pub(crate) async fn restore_state(
     transport: &GrpcTransport,
 ) -> Result<(), StartError> {
     let log = RocksLog::new(Arc::clone(&disk.log));
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = Instant::now() + RETRY_TIMEOUT;
     loop {
         match fetch_missing_state(settings, &log, &disk.state, transport).await {
             Ok(None) => return Ok(()),
             Ok(Some(_)) => return check_state(config, whoami, &disk.public, &disk.state),
             Err(Error::Unavailable { .. }) if Instant::now() < deadline => {
-                tokio::time::sleep(PAUSE).await;
+                tokio::time::sleep(RETRY_PAUSE).await;
             }
-            Err(Error::Unavailable { .. }) => return Err(StartError::NoSnapshot(TIMEOUT)),
+            Err(Error::Unavailable { .. }) => return Err(StartError::NoSnapshot(RETRY_TIMEOUT)),
             Err(Error::Invalid { what: reason }) => {
                 let directory = config.data_dir.clone();
                 return Err(StartError::Broken { directory, reason });
@@ -196,10 +196,10 @@ pub(crate) async fn check_with_members(
     now: UnixSeconds,
 ) -> Result<(), StartError> {
     let log = RocksLog::new(Arc::clone(&disk.log));
-    let others = replica::other_members(&log, whoami.ordinal);
-    let others = others.map_err(|error| StartError::Replica(error.to_string()))?;
-    let others = others.into_iter().flatten();
-    let calls = others.map(|(peer, node)| fetch_gossip(peer, node, transport, now));
+    let peers = replica::other_members(&log, whoami.ordinal);
+    let peers = peers.map_err(|error| StartError::Replica(error.to_string()))?;
+    let peers = peers.into_iter().flatten();
+    let calls = peers.map(|(peer, node)| fetch_gossip(peer, node, transport, now));
     for answer in join_all(calls).await.into_iter().flatten() {
         if let Some(reason) = old_copy::detect(&disk.cosigner, &disk.log, &disk.state, &answer) {
             return Err(disk.admitted.exclude(&reason));
@@ -242,7 +242,7 @@ pub(crate) async fn start_replica(
     state: Arc<RocksState>,
     transport: &Arc<GrpcTransport>,
 ) -> Result<Replica<RocksState>, StartError> {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = Instant::now() + RETRY_TIMEOUT;
     loop {
         let (settings, log) = (settings.clone(), Arc::clone(&log));
         let (state, transport) = (Arc::clone(&state), Arc::clone(transport));
@@ -250,16 +250,16 @@ pub(crate) async fn start_replica(
         match starting.await {
             Ok(Ok(replica)) => return Ok(replica),
             Ok(Err(Error::Unavailable { .. })) if Instant::now() < deadline => {
-                tokio::time::sleep(PAUSE).await;
+                tokio::time::sleep(RETRY_PAUSE).await;
             }
-            Ok(Err(Error::Unavailable { .. })) => return Err(StartError::TornLog(TIMEOUT)),
+            Ok(Err(Error::Unavailable { .. })) => return Err(StartError::TornLog(RETRY_TIMEOUT)),
             Ok(Err(error)) => return Err(StartError::Replica(error.to_string())),
             Err(error) => return Err(StartError::Replica(error.to_string())),
         }
     }
 }
 
-fn adopt(
+fn write_identity(
     directory: &DataDir,
     whoami: &Whoami,
     genesis: String,
@@ -283,24 +283,24 @@ fn check_state(
     keys: &PublicKeys,
     state: &RocksState,
 ) -> Result<(), StartError> {
-    let broken = |reason: String| StartError::Broken {
+    let broken_error = |reason: String| StartError::Broken {
         directory: config.data_dir.clone(),
         reason,
     };
     let database = state.database();
-    let vetted = database.is_vetted();
-    let checked = if vetted {
+    let is_vetted = database.is_vetted();
+    let checked = if is_vetted {
         // Results that this node has computed itself are not computed again.
         ledger::check_results(state)
     } else {
         ledger::check(state)
     };
     match checked {
-        Ok(()) if vetted => {}
+        Ok(()) if is_vetted => {}
         Ok(()) => database.set_vetted()?,
         Err(Broken::Fault(fault)) => return Err(StartError::Unreadable(fault)),
         Err(error @ (Broken::Row { .. } | Broken::Replay(_))) => {
-            return Err(broken(error.to_string()));
+            return Err(broken_error(error.to_string()));
         }
     }
     let view = View::new(state);
@@ -316,7 +316,7 @@ fn check_state(
         // previous log, whose manifest has no line for this node.
         Some(active) if active.manifest.origin != whoami.origin => Ok(()),
         Some(active) => whoami::check_node_line(whoami, keys, &active.manifest),
-        None => Err(broken("there are leaves and no manifest".to_owned())),
+        None => Err(broken_error("there are leaves and no manifest".to_owned())),
     }
 }
 

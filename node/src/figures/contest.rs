@@ -14,8 +14,8 @@ pub(crate) enum ContestError {
     #[error(transparent)]
     Read(#[from] ReadError),
     /// The election has other contests.
-    #[error("the election has no contest `{query}`; its contests are {known}")]
-    Unknown { query: String, known: String },
+    #[error("the election has no contest `{query}`; its contests are {known_ids}")]
+    Unknown { query: String, known_ids: String },
     /// The election asks one question, which has no id.
     #[error("the election has no contest `{query}`; it has only one, so name none")]
     OnlyOne { query: String },
@@ -44,20 +44,20 @@ fn find_contest(rules: Option<&Rules>, query: &str) -> Result<Option<ContestId>,
     let by_name = rules
         .and_then(|it| it.part_named(query)?.contest())
         .map(|it| it.id);
-    let found = if query.is_empty() {
+    let chosen = if query.is_empty() {
         ids.clone().next()
     } else {
         by_name
     };
-    if found.is_some() || query.is_empty() {
-        return Ok(found);
+    if chosen.is_some() || query.is_empty() {
+        return Ok(chosen);
     }
     let query = query.chars().take(MAX_ECHOED_ID);
     let query = query.flat_map(char::escape_debug).collect();
-    let known: Vec<String> = ids.map(|id| id.to_string()).collect();
-    Err(match known.join(", ") {
-        known if known.is_empty() => ContestError::OnlyOne { query },
-        known => ContestError::Unknown { query, known },
+    let known_ids: Vec<String> = ids.map(|id| id.to_string()).collect();
+    Err(match known_ids.join(", ") {
+        known_ids if known_ids.is_empty() => ContestError::OnlyOne { query },
+        known_ids => ContestError::Unknown { query, known_ids },
     })
 }
 
@@ -77,16 +77,16 @@ impl ContestNames {
         let parts = rules.iter().flat_map(|rules| rules.parts());
         for contest in parts.filter_map(Rules::contest) {
             if Some(contest.id) == view.contest() {
-                names.current = name(contest);
+                names.current = encode_name(contest);
             } else {
-                names.others.push(name(contest));
+                names.others.push(encode_name(contest));
             }
         }
         Ok(names)
     }
 }
 
-pub(crate) fn name(contest: &ContestHeading) -> ContestName {
+pub(crate) fn encode_name(contest: &ContestHeading) -> ContestName {
     ContestName {
         id: contest.id.to_string(),
         name: contest.name.clone(),
@@ -103,10 +103,10 @@ pub(crate) fn unit_contests<T: Tables>(
         return Ok(Vec::new());
     };
     let roster = view.shared_roster()?;
-    let sheet = match roster.as_ref().and_then(|roster| roster.unit(id)) {
+    let unit_rules = match roster.as_ref().and_then(|roster| roster.unit(id)) {
         Some(unit) => Some(rules.of_unit(unit)),
         None => view.unit(id)?.map(|closed| rules.of_unit(&closed.unit)),
     };
-    let parts = sheet.into_iter().flat_map(Rules::parts);
+    let parts = unit_rules.into_iter().flat_map(Rules::parts);
     Ok(parts.filter_map(Rules::contest).map(|it| it.id).collect())
 }

@@ -15,11 +15,11 @@ pub(super) fn reports<T: Tables>(
 ) -> Result<Vec<EarlyReport>, Fault> {
     let size = view.tree_size()?;
     let active = core.manifests.at(view, size)?;
-    let live = active.filter(|active| !active.is_rehearsal());
-    let (Some(live), Some(roster)) = (live, view.shared_roster()?) else {
+    let active = active.filter(|active| !active.is_rehearsal());
+    let (Some(active), Some(roster)) = (active, view.shared_roster()?) else {
         return Ok(Vec::new());
     };
-    let opens = live.manifest.opens;
+    let opens = active.manifest.opens;
     let checkpoints = &core.disk.checkpoints;
     let first_timely = checkpoints.first_since(opens).unwrap_or(size);
     let mut early = Vec::new();

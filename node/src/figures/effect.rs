@@ -94,7 +94,7 @@ fn compute<T: Tables>(
         early: node.early.clone(),
         ..ActEffect::default()
     };
-    let Some((leaf, extra_scopes)) = plan(&view, query, &mut effect)? else {
+    let Some((leaf, extra_scopes)) = plan_acts(&view, query, &mut effect)? else {
         return Ok(effect);
     };
     effect.signers = view.signers_needed(&leaf)?;
@@ -127,7 +127,7 @@ fn compute<T: Tables>(
 }
 
 /// Lists the acts to sign. Returns the first as it will be signed, and the scopes of the others.
-fn plan<T: Tables>(
+fn plan_acts<T: Tables>(
     view: &View<'_, T>,
     query: EffectQuery,
     effect: &mut ActEffect,
@@ -140,7 +140,7 @@ fn plan<T: Tables>(
         let roster = view.shared_roster()?;
         for exception in view.exceptions(&gate.scope, release)? {
             effect.exceptions.push(Exception {
-                name: name_of(roster.as_deref(), &exception.scope),
+                name: scope_name(roster.as_deref(), &exception.scope),
                 scope: exception.scope.to_string(),
                 reported: exception.reported,
             });
@@ -181,9 +181,9 @@ fn preview<T: Tables>(
         effect.other_keys = other_keys(&view, enrol)?;
     }
     match ledger::as_if_signed(tables, leaf)? {
-        Preview::Recorded(first) => {
+        Preview::Recorded(recorded) => {
             let release = release_decision(leaf).map_or(Release::Withheld, |(_, release)| release);
-            let overlay = ledger::as_if_each_decided(&first, extra_scopes, release)?;
+            let overlay = ledger::as_if_each_decided(&recorded, extra_scopes, release)?;
             let (after, index) = (View::new(&overlay), LeafIndex::new(effect.tree_size));
             effect.after = Some(night_state(&after)?);
             list_units(effect, leaf, Some(index), &view, &after)?;
@@ -330,7 +330,7 @@ fn other_keys<T: Tables>(view: &View<'_, T>, enrol: &Enrol) -> Result<Vec<String
     Ok(keys.iter().map(|key| key.id.to_string()).collect())
 }
 
-fn name_of(roster: Option<&Roster>, scope: &Scope) -> String {
+fn scope_name(roster: Option<&Roster>, scope: &Scope) -> String {
     let name = roster.and_then(|roster| match scope {
         Scope::All => None,
         Scope::County(id) => roster.county(id).map(|county| &county.name),
@@ -352,8 +352,8 @@ fn list_units<B: Tables, A: Tables>(
     let units: BTreeSet<UnitId> = changed.chain(leaf.unit().cloned()).collect();
     effect.unit_count = count(units.len());
     for id in units.into_iter().take(MAX_UNITS) {
-        let (standing_before, report_before) = standing(before, &id)?;
-        let (standing_after, report_after) = standing(after, &id)?;
+        let (standing_before, report_before) = unit_state(before, &id)?;
+        let (standing_after, report_after) = unit_state(after, &id)?;
         effect.units.push(UnitEffect {
             unit: id.to_string(),
             name: after.unit(&id)?.map(|it| it.unit.name).unwrap_or_default(),
@@ -367,7 +367,7 @@ fn list_units<B: Tables, A: Tables>(
     Ok(())
 }
 
-fn standing<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<(String, u64), Fault> {
+fn unit_state<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<(String, u64), Fault> {
     if view.released(id)?.is_none() {
         return Ok(("absent".to_owned(), 0));
     }

@@ -39,7 +39,7 @@ pub(crate) struct ExportCache {
     /// One publication for each contest, all from one size of the log.
     all_contests: ResponseCache<(), Vec<Arc<ExportSet>>>,
     /// Only one file is written at a time, because checking the largest takes a hundred megabytes of memory.
-    writing: tokio::sync::Mutex<()>,
+    write_lock: tokio::sync::Mutex<()>,
 }
 
 /// The publication at one size of the log, with the files written so far.
@@ -88,7 +88,7 @@ impl ExportCache {
             core,
             by_contest: ResponseCache::with_capacity(CACHED_CONTESTS),
             all_contests: ResponseCache::default(),
-            writing: tokio::sync::Mutex::default(),
+            write_lock: tokio::sync::Mutex::default(),
         }
     }
 
@@ -104,16 +104,16 @@ impl ExportCache {
 
     /// The current publication of one contest, or of the whole election.
     async fn newest(&self, contest: Option<ContestId>) -> Result<Arc<ExportSet>, ExportError> {
-        let make = async {
-            let read = self.core.read_for_caller(move |core, view| {
-                ExportSet::read(core, &view.of_contest(contest))
-            });
+        let compute = async {
+            let read = self
+                .core
+                .read_public(move |core, view| ExportSet::read(core, &view.of_contest(contest)));
             let export_set = read.await?.ok_or(ExportError::Undated)?;
             Ok((export_set.publication.log.size.get(), export_set))
         };
         let size = self.core.applied_size().get();
         self.by_contest
-            .get(contest, size, Duration::ZERO, make)
+            .get(contest, size, Duration::ZERO, compute)
             .await
     }
 
@@ -125,8 +125,8 @@ impl ExportCache {
         if format.has_all_contests() {
             return Ok(vec![self.newest(None).await?]);
         }
-        let make = async {
-            let read = self.core.read_for_caller(|core, view| {
+        let compute = async {
+            let read = self.core.read_public(|core, view| {
                 let views = view.contests()?;
                 let exports = views.iter().map(|view| ExportSet::read(core, view));
                 let exports: Option<Vec<ExportSet>> = exports.collect::<Result<_, _>>()?;
@@ -139,7 +139,7 @@ impl ExportCache {
         let size = self.core.applied_size().get();
         let exports = self
             .all_contests
-            .get((), size, Duration::ZERO, make)
+            .get((), size, Duration::ZERO, compute)
             .await?;
         Ok(Vec::clone(&exports))
     }
@@ -150,7 +150,7 @@ impl ExportCache {
         export_set: &Arc<ExportSet>,
         format: Download,
     ) -> Result<Compressed, ExportError> {
-        let _turn = self.writing.lock().await;
+        let _guard = self.write_lock.lock().await;
         if let Some(file) = export_set.cached_file(format) {
             return Ok(file);
         }
@@ -186,12 +186,12 @@ impl ExportCache {
             return Err(ExportError::BeyondLog);
         }
         let next = cursor.saturating_add(limit).min(size);
-        let leaves = usize::try_from(next.saturating_sub(cursor)).unwrap_or(0);
+        let leaf_count = usize::try_from(next.saturating_sub(cursor)).unwrap_or(0);
         let from = LeafIndex::new(cursor);
         let changes = self
             .core
-            .read_for_caller(move |_, view| {
-                filter_by_contest(view, contest, view.changes(from, leaves)?)
+            .read_public(move |_, view| {
+                filter_by_contest(view, contest, view.changes(from, leaf_count)?)
             })
             .await?;
         let publication = &export_set.publication;
@@ -280,11 +280,11 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
         day: _,
         time_zone: _,
     } = &core.publisher;
-    let or_election =
+    let or_default =
         |text: &Option<String>| text.clone().unwrap_or_else(|| core.whoami.election.clone());
     let issuer = Issuer {
-        name: or_election(name),
-        abbreviation: or_election(abbreviation),
+        name: or_default(name),
+        abbreviation: or_default(abbreviation),
         state: match state {
             Some(state) => state.clone(),
             None => view

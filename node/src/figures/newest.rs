@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep_until};
 use crate::process::lock;
 
 /// The shortest time between the starts of two computations. It allows ten a second.
-pub(crate) const PACE: Duration = Duration::from_millis(100);
+pub(crate) const MIN_GAP: Duration = Duration::from_millis(100);
 
 /// The pause is also at least this many times as long as the last computation took, so that readers cannot
 /// take the cores that chairs need.
@@ -34,9 +34,9 @@ type Slot<T> = Arc<Mutex<Option<CachedValue<T>>>>;
 
 #[derive(Debug)]
 struct CachedValue<T> {
-    at: Instant,
+    computed_at: Instant,
     /// The earliest time for the next computation.
-    next: Instant,
+    next_allowed: Instant,
     /// The size of the tree that it was computed from.
     size: u64,
     value: Arc<T>,
@@ -67,18 +67,18 @@ impl<K: Ord, T> ResponseCache<K, T> {
         // The caller that computes a response keeps this lock. Callers that wait for it then find the result.
         let mut entry = slot.lock().await;
         if let Some(entry) = entry.as_ref() {
-            if entry.size >= size || entry.at.elapsed() < max_age {
+            if entry.size >= size || entry.computed_at.elapsed() < max_age {
                 return Ok(Arc::clone(&entry.value));
             }
-            sleep_until(entry.next).await;
+            sleep_until(entry.next_allowed).await;
         }
-        let at = Instant::now();
+        let computed_at = Instant::now();
         let (size, value) = compute.await?;
         let value = Arc::new(value);
-        let pause = PACE.max(at.elapsed().saturating_mul(PAUSE_FACTOR));
+        let pause = MIN_GAP.max(computed_at.elapsed().saturating_mul(PAUSE_FACTOR));
         *entry = Some(CachedValue {
-            at,
-            next: at.checked_add(pause).unwrap_or(at),
+            computed_at,
+            next_allowed: computed_at.checked_add(pause).unwrap_or(computed_at),
             size,
             value: Arc::clone(&value),
         });
@@ -169,7 +169,7 @@ mod tests {
             assert!(tree.get(SHORT).await >= size);
         }
         assert_eq!(tree.entry.get(), 20);
-        assert!(begun.elapsed() >= PACE * 19, "{:?}", begun.elapsed());
+        assert!(begun.elapsed() >= MIN_GAP * 19, "{:?}", begun.elapsed());
     }
 
     #[tokio::test(start_paused = true)]

@@ -23,11 +23,11 @@ pub(crate) enum QuestionFilter {
     Held,
 }
 
-/// The outlook of the view's contest for every area, each with at most `listed` units.
+/// The outlook of the view's contest for every area, each with at most `limit` units.
 pub(crate) fn read<T: Tables>(
     view: &View<'_, T>,
     visibility: Shown,
-    questions: QuestionFilter,
+    filter: QuestionFilter,
     limit: usize,
 ) -> Result<v1::Outlook, Fault> {
     let ContestNames { current, others } = ContestNames::read(view)?;
@@ -47,25 +47,25 @@ pub(crate) fn read<T: Tables>(
     for unit in roster.precincts() {
         recorded.extend(view.unit(&unit.id)?);
     }
-    let open = OpenPrecincts::read(view, &summary)?;
+    let open_units = OpenPrecincts::read(view, &summary)?;
     let units = recorded.iter().map(|unit| UnitState {
         unit: &unit.unit,
         worksheet: unit.worksheet.as_ref(),
         standing: unit.standing,
         dispute: Dispute::Settled,
     });
-    let prospects = open.prospects(&summary, units)?;
+    let prospects = open_units.prospects(&summary, units)?;
     let areas = prospects.iter().map(
         |Prospect {
              outlook, outcome, ..
          }| v1::ContestOutlook {
             outcome_decided: outcome.map(|it| it == Decision::Decided),
-            ..contest(outlook, &summary, &roster, (questions, limit), &open)
+            ..encode_area(outlook, &summary, &roster, (filter, limit), &open_units)
         },
     );
     answer.contests = areas.collect();
     answer.outcomes.extend(summary::outcome(view, &summary)?);
-    answer.contrary_records = contrary_records(view, &open, limit)?;
+    answer.contrary_records = contrary_records(view, &open_units, limit)?;
     Ok(answer)
 }
 
@@ -82,14 +82,14 @@ pub(crate) fn outcomes<T: Tables>(
 /// At most `limit` records that are not settled. A precinct that is not shown has none.
 fn contrary_records<T: Tables>(
     view: &View<'_, T>,
-    open: &OpenPrecincts,
+    open_units: &OpenPrecincts,
     limit: usize,
 ) -> Result<Vec<v1::ContraryRecord>, Fault> {
     let mut records = Vec::new();
-    for UnitState { unit, .. } in open.states() {
-        if records.len() < limit && open.reason(&unit.id) != Some(OpenReason::Unpublished) {
-            let all = view.contrary_records_of(unit)?.into_iter();
-            records.extend(all.filter(|it| it.settled_by.is_none()));
+    for UnitState { unit, .. } in open_units.states() {
+        if records.len() < limit && open_units.reason(&unit.id) != Some(OpenReason::Unpublished) {
+            let unit_records = view.contrary_records_of(unit)?.into_iter();
+            records.extend(unit_records.filter(|it| it.settled_by.is_none()));
         }
     }
     let records = records
@@ -110,11 +110,11 @@ fn count_questions(
     outlook: &Outlook,
     rules: &Rules,
     roster: &Roster,
-    open: &OpenPrecincts,
+    open_units: &OpenPrecincts,
 ) -> BTreeMap<String, u64> {
     let listed = outlook.questions.iter().map(|it| (&it.unit, it.kind));
     let mut kinds: BTreeMap<&UnitId, OpenKind> = listed.collect();
-    let in_area = open.states().filter(|it| match &outlook.contest {
+    let in_area = open_units.states().filter(|it| match &outlook.contest {
         OutlookArea::Statewide => true,
         OutlookArea::District(id) => roster.district_of(rules, it.unit) == Some(id),
     });
@@ -126,14 +126,14 @@ fn count_questions(
     let mut counts = BTreeMap::new();
     for (unit, kind) in kinds {
         *counts
-            .entry(question_label(unit, kind, open).to_owned())
+            .entry(question_label(unit, kind, open_units).to_owned())
             .or_default() += 1;
     }
     counts
 }
 
-fn question_label(unit: &UnitId, kind: OpenKind, open: &OpenPrecincts) -> &'static str {
-    match (open.reason(unit), kind) {
+fn question_label(unit: &UnitId, kind: OpenKind, open_units: &OpenPrecincts) -> &'static str {
+    match (open_units.reason(unit), kind) {
         (Some(OpenReason::Unpublished), _) => "unreleased",
         (Some(OpenReason::Contradicted), _) => "contradicted",
         (_, OpenKind::Held) => "held",
@@ -143,12 +143,12 @@ fn question_label(unit: &UnitId, kind: OpenKind, open: &OpenPrecincts) -> &'stat
     }
 }
 
-fn contest(
+fn encode_area(
     outlook: &Outlook,
     summary: &Summary,
     roster: &Roster,
-    (questions, limit): (QuestionFilter, usize),
-    open: &OpenPrecincts,
+    (filter, limit): (QuestionFilter, usize),
+    open_units: &OpenPrecincts,
 ) -> v1::ContestOutlook {
     let rules = summary.rules();
     let (id, name, ranking) = match &outlook.contest {
@@ -164,7 +164,7 @@ fn contest(
     };
     // Votes are whole numbers.
     let decimals = rules.award().map_or(0, |_| DECIMALS);
-    let is_wanted = |kind| questions == QuestionFilter::All || kind == OpenKind::Held;
+    let is_wanted = |kind| filter == QuestionFilter::All || kind == OpenKind::Held;
     let units = outlook.questions.iter();
     let units = units
         .filter(|question| is_wanted(question.kind))
@@ -173,7 +173,7 @@ fn contest(
     let leader = tied.is_empty().then(|| outlook.leader.to_string());
     v1::ContestOutlook {
         headline: ranking.map(|it| it.headline_text()).unwrap_or_default(),
-        questions: count_questions(outlook, rules, roster, open),
+        questions: count_questions(outlook, rules, roster, open_units),
         outcome_decided: None,
         id,
         name,
@@ -183,17 +183,17 @@ fn contest(
         rivals: outlook
             .rivals
             .iter()
-            .map(|it| rival(it, decimals))
+            .map(|it| encode_rival(it, decimals))
             .collect(),
         units: units
             .map(|question| v1::OpenUnit {
                 unit: question.unit.to_string(),
                 name: roster
                     .unit(&question.unit)
-                    .or_else(|| open.unit(&question.unit))
+                    .or_else(|| open_units.unit(&question.unit))
                     .map(|unit| unit.name.clone())
                     .unwrap_or_default(),
-                question: question_label(&question.unit, question.kind, open).to_owned(),
+                question: question_label(&question.unit, question.kind, open_units).to_owned(),
                 effect: question.effect.decimal(decimals),
                 pool: question
                     .pool
@@ -207,7 +207,7 @@ fn contest(
     }
 }
 
-fn rival(rival: &Rival, decimals: u8) -> v1::RivalOutlook {
+fn encode_rival(rival: &Rival, decimals: u8) -> v1::RivalOutlook {
     v1::RivalOutlook {
         group: rival.group.to_string(),
         margin: rival.margin.decimal(decimals),

@@ -52,7 +52,7 @@ fn encode_row(rules: &Rules, row: &ResultRow) -> GroupResult {
 pub(crate) fn encode_sheet(
     rules: &Rules,
     number: impl Fn(ColumnId, Option<&GroupId>) -> u64,
-    worth: &BTreeMap<GroupId, Sde>,
+    equivalents: &BTreeMap<GroupId, Sde>,
 ) -> Vec<GroupResult> {
     let form = rules.form();
     let row = |group: Option<&GroupId>, columns: &[Column]| ResultRow {
@@ -62,25 +62,25 @@ pub(crate) fn encode_sheet(
             .map(|column| number(column.id, group))
             .collect(),
         sde: group
-            .and_then(|group| worth.get(group))
+            .and_then(|group| equivalents.get(group))
             .cloned()
             .unwrap_or_default(),
     };
     let mut rows = Vec::new();
-    for part in rules.parts() {
-        let is_whole = rules.has_contests();
-        for group in part.groups() {
-            let whole = is_whole.then(|| part.whole_group(&group.id));
-            rows.push(row(whole.as_ref().or(Some(&group.id)), form.columns()));
+    for contest_rules in rules.parts() {
+        let has_contests = rules.has_contests();
+        for group in contest_rules.groups() {
+            let full_id = has_contests.then(|| contest_rules.whole_group(&group.id));
+            rows.push(row(full_id.as_ref().or(Some(&group.id)), form.columns()));
         }
-        let own_columns = part.own_numbers();
-        let contest_row = part
+        let contest_columns = contest_rules.own_numbers();
+        let contest_row = contest_rules
             .contest()
-            .filter(|_| is_whole && !own_columns.is_empty());
-        rows.extend(contest_row.map(|contest| row(Some(&contest.id.row()), own_columns)));
+            .filter(|_| has_contests && !contest_columns.is_empty());
+        rows.extend(contest_row.map(|contest| row(Some(&contest.id.row()), contest_columns)));
     }
     // A sheet of Iowa 2020 has a separate field for the number of people present.
-    let room = form.column(ColumnId::ATTENDEES).is_none() && !form.room().is_empty();
-    rows.extend(room.then(|| row(None, form.room())));
+    let has_room_row = form.column(ColumnId::ATTENDEES).is_none() && !form.room().is_empty();
+    rows.extend(has_room_row.then(|| row(None, form.room())));
     encode_area(rules, &rows)
 }

@@ -71,7 +71,7 @@ pub(crate) fn read<T: Tables>(
 
 /// Counts for each area its units under review, and those in its sums whose figures cannot be right.
 fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSummary<'_>]) {
-    let mut statewide = 0;
+    let mut total_impossible = 0;
     for summary in units {
         let is_shown = night.shown == Shown::Everything || summary.release == Release::Released;
         let impossible = u64::from(summary.is_impossible && is_shown);
@@ -79,7 +79,7 @@ fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSu
         if impossible + held == 0 {
             continue;
         }
-        statewide += impossible;
+        total_impossible += impossible;
         let kind = &summary.unit.kind;
         let areas = match kind {
             Kind::Precinct { .. } => &mut snapshot.counties,
@@ -94,7 +94,7 @@ fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSu
             area.units_impossible += impossible;
         }
     }
-    snapshot.units_impossible = Some(statewide);
+    snapshot.units_impossible = Some(total_impossible);
 }
 
 /// The time since a leader last confirmed this node's state, in milliseconds; zero on the leader.
@@ -107,7 +107,7 @@ pub(crate) fn confirmed_ms_ago(core: &Core) -> u64 {
 
 /// The figures of a night as a message. With a summary it has the areas too.
 fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
-    let whole = area(night, ("", ""), Coverage::default(), None, |results| {
+    let total = encode_area(night, ("", ""), Coverage::default(), None, |results| {
         Some(&results.statewide)
     });
     let national = match summary.filter(|_| night.rules.delegation().is_some()) {
@@ -124,9 +124,9 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
         units_disputed: night.counts.disputed,
         units_released: night.released(),
         units_released_verified: night.released_verified,
-        statewide: whole.groups,
-        recomputed: whole.recomputed,
-        verified: whole.verified,
+        statewide: total.groups,
+        recomputed: total.recomputed,
+        verified: total.verified,
         national: national
             .as_ref()
             .map(|it| encode_national(&night.rules, it))
@@ -151,7 +151,7 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
         ..ResultsSnapshot::default()
     };
     if let Some(summary) = summary {
-        areas(night, summary, &mut snapshot);
+        add_areas(night, summary, &mut snapshot);
     }
     let units = night.units.iter().flatten();
     let reported = units.filter(|unit| unit.row.report.head().is_some());
@@ -164,7 +164,7 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
 }
 
 /// One area: its rows on each basis, and how many of its units have reported.
-fn area(
+fn encode_area(
     night: &Night,
     (id, name): (&str, &str),
     coverage: Coverage,
@@ -197,23 +197,23 @@ fn area(
 }
 
 /// Every county, pool and district.
-fn areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
+fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
     let mut districts: BTreeMap<&DistrictId, Coverage> = BTreeMap::new();
-    let mut count = |district, part: Coverage| {
+    let mut add_coverage = |district, coverage: Coverage| {
         if let Some(district) = district {
-            let whole = districts.entry(district).or_default();
-            whole.units = whole.units.saturating_add(part.units);
-            whole.reported = whole.reported.saturating_add(part.reported);
-            whole.verified = whole.verified.saturating_add(part.verified);
-            whole.released = whole.released.saturating_add(part.released);
+            let sum = districts.entry(district).or_default();
+            sum.units = sum.units.saturating_add(coverage.units);
+            sum.reported = sum.reported.saturating_add(coverage.reported);
+            sum.verified = sum.verified.saturating_add(coverage.verified);
+            sum.released = sum.released.saturating_add(coverage.released);
         }
     };
     for county in night.roster.counties() {
         let coverage = night.counties.get(&county.id).copied().unwrap_or_default();
-        count(county.district.as_ref(), coverage);
+        add_coverage(county.district.as_ref(), coverage);
         let label = (county.id.as_str(), county.name.as_str());
         let ranking = summary.of_county(&county.id);
-        let area = area(night, label, coverage, ranking, |results| {
+        let area = encode_area(night, label, coverage, ranking, |results| {
             results.counties.get(&county.id)
         });
         let withheld = night.withheld.get(&county.id);
@@ -225,10 +225,10 @@ fn areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
     }
     for pool in night.rules.pools() {
         let coverage = night.pools.get(&pool.id).copied().unwrap_or_default();
-        count(pool.district.as_ref(), coverage);
+        add_coverage(pool.district.as_ref(), coverage);
         let label = (pool.id.as_str(), pool.name.as_str());
         let ranking = summary.of_pool(&pool.id);
-        let area = area(night, label, coverage, ranking, |results| {
+        let area = encode_area(night, label, coverage, ranking, |results| {
             results.pools.get(&pool.id)
         });
         snapshot.pools.push(area);
@@ -237,7 +237,7 @@ fn areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
         let name = format!("Congressional district {id}");
         let label = (id.as_str(), name.as_str());
         let ranking = summary.of_district(id);
-        let area = area(night, label, coverage, ranking, |results| {
+        let area = encode_area(night, label, coverage, ranking, |results| {
             results.districts.get(id)
         });
         snapshot.districts.push(area);

@@ -52,7 +52,7 @@ pub(super) fn outcome<T: Tables>(
 
 pub(super) fn ranking(rules: &Rules, ranking: &Ranking) -> v1::Ranking {
     let ids = |lines: &[Line]| lines.iter().map(|it| it.group.to_string()).collect();
-    let (first, margin) = ranking.first();
+    let (leaders, margin) = ranking.first();
     let units = ranking.being_checked().iter();
     let seats = ranking
         .lines()
@@ -61,7 +61,7 @@ pub(super) fn ranking(rules: &Rules, ranking: &Ranking) -> v1::Ranking {
     v1::Ranking {
         seats: seats.map(|it| it.seat.as_str().to_owned()).collect(),
         order: ids(ranking.lines()),
-        leaders: ids(first),
+        leaders: ids(leaders),
         margin: margin.decimal(rules.award().map_or(0, |_| DECIMALS)),
         headline: ranking.headline_text(),
         being_checked: units.map(|it| it.id.to_string()).collect(),

@@ -29,7 +29,7 @@ pub(crate) struct Timeline {
     /// The progress of each contest, by the time of the moment. Empty in an election without contests.
     contests: BTreeMap<u64, Arc<BTreeMap<ContestId, Moment>>>,
     /// Seconds between two moments, as a power of two.
-    spacing: u32,
+    span_log2: u32,
     corrections: CorrectionLog,
     disputes: DisputeLog,
     sheets: BTreeMap<UnitId, SheetHistory>,
@@ -106,8 +106,8 @@ impl Timeline {
     pub(crate) fn quiet_for(&self, now: u64) -> Option<u64> {
         let reported = self.moments.last()?.units_reported;
         let newest_first = self.moments.iter().rev();
-        let same = newest_first.take_while(|it| it.units_reported == reported && reported > 0);
-        Some(now.saturating_sub(same.last()?.time))
+        let unchanged = newest_first.take_while(|it| it.units_reported == reported && reported > 0);
+        Some(now.saturating_sub(unchanged.last()?.time))
     }
 
     /// The changes of recorded figures.
@@ -142,10 +142,10 @@ impl Timeline {
                 self.add_signers(view, leaf, &changes)?;
             }
             for change in changes {
-                moment.count(&change);
+                moment.apply(&change);
                 for id in contest::unit_contests(view, &change.unit)? {
-                    let all = Arc::make_mut(contests.get_or_insert_default());
-                    all.entry(id).or_default().count(&change);
+                    let by_contest = Arc::make_mut(contests.get_or_insert_default());
+                    by_contest.entry(id).or_default().apply(&change);
                 }
                 if (change.before.standing, change.before.head)
                     != (change.after.standing, change.after.head)
@@ -160,7 +160,7 @@ impl Timeline {
             }
         }
         self.size = size;
-        self.add(moment);
+        self.push_moment(moment);
         if let Some(contests) = contests {
             self.contests.insert(moment.time, contests);
             let moments = &self.moments;
@@ -198,10 +198,10 @@ impl Timeline {
     }
 
     /// Keeps the last moment of each span. The spans become longer as the night goes on.
-    fn add(&mut self, moment: Moment) {
+    fn push_moment(&mut self, moment: Moment) {
         self.moments.push(moment);
         loop {
-            let span = |moment: &Moment| moment.time.checked_shr(self.spacing);
+            let span = |moment: &Moment| moment.time.checked_shr(self.span_log2);
             // `dedup_by` keeps the first of equal elements.
             self.moments.reverse();
             self.moments
@@ -210,20 +210,22 @@ impl Timeline {
             if self.moments.len() <= MAX_MOMENTS {
                 return;
             }
-            self.spacing = self.spacing.saturating_add(1);
+            self.span_log2 = self.span_log2.saturating_add(1);
         }
     }
 
     /// The timeline of the view's contest for clients, with names and figures from the current state.
     pub(crate) fn to_json<T: Tables>(&self, view: &View<'_, T>) -> Result<TimelineJson, Fault> {
-        let moments = self.moments.iter().map(|whole| {
+        let moments = self.moments.iter().map(|moment| {
             let Some(contest) = view.contest() else {
-                return *whole;
+                return *moment;
             };
-            let all = self.contests.get(&whole.time);
-            let contest_moment = all.and_then(|all| all.get(&contest)).copied();
+            let by_contest = self.contests.get(&moment.time);
+            let contest_moment = by_contest
+                .and_then(|by_contest| by_contest.get(&contest))
+                .copied();
             Moment {
-                time: whole.time,
+                time: moment.time,
                 ..contest_moment.unwrap_or_default()
             }
         });
@@ -239,7 +241,7 @@ impl Timeline {
 }
 
 impl Moment {
-    fn count(&mut self, change: &UnitChange) {
+    fn apply(&mut self, change: &UnitChange) {
         if change.unit.is_canary() {
             return;
         }
@@ -268,7 +270,7 @@ mod tests {
     fn a_long_night_has_as_many_moments_as_fit_and_the_newest_among_them() {
         let mut timeline = Timeline::default();
         for second in 0..50_000 {
-            timeline.add(Moment {
+            timeline.push_moment(Moment {
                 time: 1_580_774_400 + second,
                 units_reported: second,
                 units_verified: 0,
@@ -292,7 +294,7 @@ mod tests {
         assert_eq!(timeline.quiet_for(1_580_774_400), None);
         let first = 1_580_774_400;
         for minute in 0..60 {
-            timeline.add(Moment {
+            timeline.push_moment(Moment {
                 time: first + 60 * minute,
                 units_reported: minute + 1,
                 units_verified: 0,

@@ -30,7 +30,7 @@ pub(crate) async fn read(
     contest: Option<ContestId>,
     reach: Reach,
 ) -> Result<Option<v1::UnitTrace>, ReadError> {
-    core.read_for_caller(move |core, view| {
+    core.read_public(move |core, view| {
         let trace = build(core, &view.of_contest(contest), &id)?;
         trace.map(|trace| restrict(trace, view, &reach)).transpose()
     })
@@ -81,10 +81,10 @@ fn build<T: Tables>(
     view: &View<'_, T>,
     id: &UnitId,
 ) -> Result<Option<v1::UnitTrace>, Fault> {
-    let (Some(worth), Some(recorded)) = (Worth::read(view)?, view.unit(id)?) else {
+    let (Some(values), Some(recorded)) = (Worth::read(view)?, view.unit(id)?) else {
         return Ok(None);
     };
-    let worth = &worth;
+    let values = &values;
     let size = view.tree_size()?;
     let active = core.manifests.at(view, size)?;
     let unit = &recorded.unit;
@@ -93,7 +93,7 @@ fn build<T: Tables>(
         Kind::Precinct { .. } => (area, String::new()),
         Kind::Satellite { .. } => (String::new(), area),
     };
-    let district = worth.roster.district_of(&worth.rules, unit);
+    let district = values.roster.district_of(&values.rules, unit);
     let mut trace = v1::UnitTrace {
         election: core.whoami.election.clone(),
         rehearsal: active.is_some_and(|active| active.is_rehearsal()),
@@ -108,7 +108,7 @@ fn build<T: Tables>(
         head: recorded.head.map(Into::into),
         settled: view.is_settled(unit)?,
         findings: findings(view, &recorded)?,
-        story: Some(story(Story::read(view, &recorded)?)),
+        story: Some(encode_story(Story::read(view, &recorded)?)),
         witnesses: recorded.witnesses.iter().map(|leaf| leaf.get()).collect(),
         beside: other_reports(view, &recorded)?,
         paper: view.paper(unit)?.state.to_string(),
@@ -123,46 +123,48 @@ fn build<T: Tables>(
         trace.figures_leaf = source.figures.get();
     }
     if let Some(sheet) = &recorded.worksheet {
-        trace.worked = caucus::worked(worth.rules.of_unit(unit), unit, sheet);
+        trace.worked = caucus::worked(values.rules.of_unit(unit), unit, sheet);
     }
     for dispute in &recorded.disputes {
         trace.disputes.push(encode_dispute(view, dispute)?);
     }
     let recounts = recorded.counts_again.iter();
     trace.counted_again = recounts
-        .map(|count| counted_again(count, &recorded, worth))
+        .map(|count| encode_recount(count, &recorded, values))
         .collect();
     let trail = view.trail(id)?;
-    let newest = trail.len().saturating_sub(MAX_TRAIL);
-    for change in trail.iter().skip(newest) {
-        trace.trail.push(entry(view, change)?);
+    let skip_count = trail.len().saturating_sub(MAX_TRAIL);
+    for change in trail.iter().skip(skip_count) {
+        trace.trail.push(trail_entry(view, change)?);
     }
     // The trace is for people who investigate one unit. It therefore shows all records, and whether the results pages
     // show the unit's figures.
     let unit = recorded.unit.clone();
-    let night_unit = NightUnit::of(recorded, worth, Shown::Everything);
-    trace.result = Some(unit::result(&unit, &night_unit, &worth.rules));
+    let night_unit = NightUnit::of(recorded, values, Shown::Everything);
+    trace.result = Some(unit::result(&unit, &night_unit, &values.rules));
     Ok(Some(trace))
 }
 
 /// An empty trace with the names of the unit's contests and of the one that `view` shows.
 fn with_contests<T: Tables>(view: &View<'_, T>, unit: &Unit) -> Result<v1::UnitTrace, Fault> {
     let current = contest::ContestNames::read(view)?.current;
-    let whole = view.of_contest(None).shared_rules()?;
-    let parts = whole.iter().flat_map(|whole| whole.of_unit(unit).parts());
+    let all_rules = view.of_contest(None).shared_rules()?;
+    let contests = all_rules
+        .iter()
+        .flat_map(|all_rules| all_rules.of_unit(unit).parts());
     Ok(v1::UnitTrace {
         contest: current.id,
         contest_name: current.name,
-        contests: parts
+        contests: contests
             .filter_map(Rules::contest)
-            .map(contest::name)
+            .map(contest::encode_name)
             .collect(),
         ..v1::UnitTrace::default()
     })
 }
 
-fn story(story: Story) -> v1::Story {
-    let pair = |cell: StoryCell| v1::CellPair {
+fn encode_story(story: Story) -> v1::Story {
+    let encode_cell = |cell: StoryCell| v1::CellPair {
         column: cell.column,
         group: cell.group,
         before: cell.before,
@@ -176,8 +178,8 @@ fn story(story: Story) -> v1::Story {
         by: event.by.to_owned(),
         signers: event.signers,
         reason: event.reason,
-        cells: event.cells.into_iter().map(pair).collect(),
-        outdated: event.outdated.into_iter().map(pair).collect(),
+        cells: event.cells.into_iter().map(encode_cell).collect(),
+        outdated: event.outdated.into_iter().map(encode_cell).collect(),
     });
     v1::Story {
         events: events.collect(),
@@ -187,18 +189,21 @@ fn story(story: Story) -> v1::Story {
 
 fn findings<T: Tables>(view: &View<'_, T>, recorded: &UnitView) -> Result<Vec<v1::Finding>, Fault> {
     let compared = view.compared_findings(recorded)?;
-    let with_data = |unit_finding: &UnitFinding| {
-        finding(
+    let encode = |unit_finding: &UnitFinding| {
+        encode_unit_finding(
             unit_finding,
             compared
                 .iter()
                 .find(|it| it.finding == unit_finding.finding),
         )
     };
-    Ok(recorded.findings.iter().map(with_data).collect())
+    Ok(recorded.findings.iter().map(encode).collect())
 }
 
-fn finding(unit_finding: &UnitFinding, compared: Option<&ComparedFinding>) -> v1::Finding {
+fn encode_unit_finding(
+    unit_finding: &UnitFinding,
+    compared: Option<&ComparedFinding>,
+) -> v1::Finding {
     let UnitFinding { finding, state } = unit_finding;
     let units = compared.iter().flat_map(|it| &it.units);
     let differences = compared.iter().flat_map(|it| &it.differences);
@@ -259,10 +264,10 @@ fn other_reports<T: Tables>(
     view: &View<'_, T>,
     recorded: &UnitView,
 ) -> Result<Vec<v1::Beside>, Fault> {
-    let mut all: Vec<v1::Beside> = rivals(recorded).collect();
+    let mut reports: Vec<v1::Beside> = rivals(recorded).collect();
     for attest in &recorded.attests {
         let hash = view.leaf(attest.leaf)?.map(|leaf| merkle::leaf_hash(&leaf));
-        all.push(v1::Beside {
+        reports.push(v1::Beside {
             leaf_index: attest.leaf.get(),
             leaf_hash: hash
                 .map(|hash| hash.as_bytes().to_vec().into())
@@ -276,8 +281,8 @@ fn other_reports<T: Tables>(
             .to_owned(),
         });
     }
-    all.sort_by_key(|report| report.leaf_index);
-    Ok(all)
+    reports.sort_by_key(|report| report.leaf_index);
+    Ok(reports)
 }
 
 fn encode_dispute<T: Tables>(
@@ -288,7 +293,7 @@ fn encode_dispute<T: Tables>(
     let leaf = note.and_then(|bytes| Leaf::parse_entry(&bytes).ok());
     let (claims, reason) = match leaf {
         Some((Leaf::Dispute(content), _)) => (
-            content.cells.iter().map(claim).collect(),
+            content.cells.iter().map(format_claim).collect(),
             content.reason.to_string(),
         ),
         Some(_) | None => (Vec::new(), String::new()),
@@ -309,11 +314,11 @@ fn encode_dispute<T: Tables>(
     })
 }
 
-fn claim(cell: &ClaimedCell) -> String {
+fn format_claim(cell: &ClaimedCell) -> String {
     format!("{} {}", cell.cell, cell.claimed)
 }
 
-fn counted_again(count: &CountAgainView, recorded: &UnitView, worth: &Worth) -> v1::CountedAgain {
+fn encode_recount(count: &CountAgainView, recorded: &UnitView, values: &Worth) -> v1::CountedAgain {
     let sheet = &count.worksheet;
     v1::CountedAgain {
         kind: match count.kind {
@@ -323,16 +328,19 @@ fn counted_again(count: &CountAgainView, recorded: &UnitView, worth: &Worth) -> 
         .to_owned(),
         leaf_index: count.leaf.index.get(),
         adopted: count.adopted == Answered::Yes,
-        attendees: worth.rules.attendees(sheet).get(),
+        attendees: values.rules.attendees(sheet).get(),
         groups: rows::encode_sheet(
-            worth.rules.of_unit(&recorded.unit),
+            values.rules.of_unit(&recorded.unit),
             |column, group| sheet.number(column, group),
-            &worth.of(&recorded.unit, sheet),
+            &values.of(&recorded.unit, sheet),
         ),
     }
 }
 
-fn entry<T: Tables>(view: &View<'_, T>, change: &LeafChange) -> Result<v1::TrailEntry, Fault> {
+fn trail_entry<T: Tables>(
+    view: &View<'_, T>,
+    change: &LeafChange,
+) -> Result<v1::TrailEntry, Fault> {
     let events = change.units.iter().flat_map(|unit| &unit.deeds);
     let mut effects: Vec<String> = events.map(|event| event.as_str().to_owned()).collect();
     if let (Some(scope), true) = (&change.scope, effects.is_empty()) {

@@ -67,9 +67,9 @@ impl<S: Send + 'static> Accept<TcpStream, S> for Acceptor {
 pub(super) async fn handshake(
     identity: &TlsIdentity,
     stream: GuardedStream,
-    limit: Duration,
+    max_wait: Duration,
 ) -> io::Result<TlsStream<GuardedStream>> {
     let acceptor = TlsAcceptor::from(identity.current().config);
-    let result = timeout(limit, acceptor.accept(stream)).await;
-    result.map_err(|_late| io::Error::from(io::ErrorKind::TimedOut))?
+    let result = timeout(max_wait, acceptor.accept(stream)).await;
+    result.map_err(|_elapsed| io::Error::from(io::ErrorKind::TimedOut))?
 }

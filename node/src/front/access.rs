@@ -78,7 +78,7 @@ impl Access {
         {
             core.admission.allow_check(*source, line.id)?;
         }
-        let phase = core.read_here(|core, tables| phase(core, tables, credential.as_deref()));
+        let phase = core.read_here(|core, tables| read_phase(core, tables, credential.as_deref()));
         let phase = phase.map_err(|_fault| CallError::Unreadable)?;
         Ok(Self { credential, phase })
     }
@@ -152,7 +152,7 @@ impl Access {
     }
 }
 
-fn phase<T: Tables>(
+fn read_phase<T: Tables>(
     core: &Core,
     tables: &T,
     credential: Option<&Credential>,
@@ -179,8 +179,8 @@ fn phase<T: Tables>(
 impl Credential {
     fn from_request(core: &Core, source: Source, request: &Parts) -> Option<Self> {
         if let Some(session) = claim::session(&request.headers) {
-            let is_inside = networks::check(&core.desks, &request.extensions).is_ok();
-            return is_inside.then_some(Self::Session(session));
+            let is_desk_network = networks::check(&core.desks, &request.extensions).is_ok();
+            return is_desk_network.then_some(Self::Session(session));
         }
         let note = SignedNote::parse(claim::signed_request(&request.headers)?.as_bytes()).ok()?;
         // The key in a volunteer's browser outlasts her session and her card, and works from any network.

@@ -150,8 +150,8 @@ pub(crate) fn weight(range: &str) -> u16 {
     let Some(quality) = quality else {
         return MAX_WEIGHT;
     };
-    let (whole, part) = quality.split_once('.').unwrap_or((quality, ""));
-    let thousandths = format!("{whole}{part:0<3.3}");
+    let (whole, fraction) = quality.split_once('.').unwrap_or((quality, ""));
+    let thousandths = format!("{whole}{fraction:0<3.3}");
     thousandths
         .parse()
         .map_or(MAX_WEIGHT, |weight: u16| weight.min(MAX_WEIGHT))

@@ -42,7 +42,7 @@ pub(crate) fn claim<T: Tables>(
             }
         }
         DeskRequest::ProvenSignIn { card, .. } if work.knows_card(&card)? => Ok(Claim::Secret),
-        DeskRequest::ProvenSignIn { note, .. } => card(&work, &note),
+        DeskRequest::ProvenSignIn { note, .. } => card_claim(&work, &note),
         DeskRequest::Staff { note }
         | DeskRequest::Forget { note }
         | DeskRequest::Scan { note }
@@ -64,7 +64,7 @@ pub(crate) fn claim<T: Tables>(
 }
 
 /// The key of a card that a person signs in with, if a registrar has listed it.
-fn card<T: Tables>(work: &Headquarters<'_, T>, note: &str) -> Result<Claim, Fault> {
+fn card_claim<T: Tables>(work: &Headquarters<'_, T>, note: &str) -> Result<Claim, Fault> {
     let Ok(note) = SignedNote::parse(note.as_bytes()) else {
         return Ok(Claim::Nothing);
     };
@@ -132,8 +132,8 @@ fn note_from_json(body: &[u8]) -> Result<Bytes, Problem> {
 fn is_json(headers: &HeaderMap) -> bool {
     headers
         .get(header::CONTENT_TYPE)
-        .and_then(|kind| kind.to_str().ok())
-        .is_some_and(|kind| media_type(kind) == JSON)
+        .and_then(|value| value.to_str().ok())
+        .is_some_and(|value| media_type(value) == JSON)
 }
 
 /// A media type without its parameters.

@@ -69,9 +69,9 @@ struct Activity {
 #[derive(Debug, Default)]
 struct Deadlines {
     /// The client must have taken the whole response by then.
-    answer: Option<Instant>,
+    response: Option<Instant>,
     /// The client must have taken the next part of the response by then.
-    part: Option<Instant>,
+    next_chunk: Option<Instant>,
 }
 
 /// A connection's entry in its port's list. It is removed from the list when this is dropped.
@@ -104,10 +104,10 @@ impl Connections {
     /// Adds a connection. If there are too many, an idle one is closed.
     pub(crate) fn admit(
         self: &Arc<Self>,
-        from: SocketAddr,
+        peer: SocketAddr,
         now: Instant,
     ) -> Result<OpenConnection, Full> {
-        let source = Source::new(from);
+        let source = Source::new(peer);
         let mut table = lock(&self.table);
         let per_source = table.per_source.get(&source).copied().unwrap_or_default();
         if per_source >= self.limits.max_per_source {
@@ -119,7 +119,7 @@ impl Connections {
         table.next_id = table.next_id.wrapping_add(1);
         let connection = Arc::new(Connection {
             id,
-            address: from.ip().to_canonical(),
+            address: peer.ip().to_canonical(),
             source,
             activity: Mutex::new(Activity {
                 idle_since: now,
@@ -198,8 +198,8 @@ impl Connection {
         activity.next_id = activity.next_id.wrapping_add(1);
         activity.has_called = true;
         let deadlines = Deadlines {
-            answer: deadline,
-            part: None,
+            response: deadline,
+            next_chunk: None,
         };
         activity.calls.insert(id, deadlines);
         drop(activity);
@@ -235,7 +235,9 @@ impl Connection {
             }
         } else {
             let calls = activity.calls.values();
-            let mut deadlines = calls.flat_map(|call| [call.answer, call.part]).flatten();
+            let mut deadlines = calls
+                .flat_map(|call| [call.response, call.next_chunk])
+                .flatten();
             deadlines.any(|deadline| deadline <= now)
         }
     }
@@ -256,9 +258,9 @@ impl Drop for OpenConnection {
 impl CallGuard {
     /// The client must take the next part of the response by `deadline`. Without a deadline, the client is waiting for
     /// the node.
-    pub(crate) fn part_due(&self, deadline: Option<Instant>) {
+    pub(crate) fn set_chunk_deadline(&self, deadline: Option<Instant>) {
         if let Some(call) = lock(&self.connection.activity).calls.get_mut(&self.id) {
-            call.part = deadline;
+            call.next_chunk = deadline;
         }
     }
 }

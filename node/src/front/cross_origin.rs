@@ -35,8 +35,11 @@ pub(super) fn trusted_origin(
 }
 
 /// The response to a browser that checks in advance whether such a page may call (a CORS preflight request).
-pub(super) fn preflight_response(method: &Method, page: Option<&HeaderValue>) -> Option<Response> {
-    let page = page.filter(|_| method == Method::OPTIONS)?;
+pub(super) fn preflight_response(
+    method: &Method,
+    origin: Option<&HeaderValue>,
+) -> Option<Response> {
+    let origin = origin.filter(|_| method == Method::OPTIONS)?;
     let mut response = StatusCode::NO_CONTENT.into_response();
     let headers = response.headers_mut();
     let value = HeaderValue::from_static;
@@ -46,13 +49,13 @@ pub(super) fn preflight_response(method: &Method, page: Option<&HeaderValue>) ->
         value("accept, authorization, content-type"),
     );
     headers.insert(header::ACCESS_CONTROL_MAX_AGE, PREFLIGHT_MAX_AGE);
-    allow_origin(page, headers);
+    allow_origin(origin, headers);
     Some(response)
 }
 
 /// Allows the page to read a response.
-pub(super) fn allow_origin(page: &HeaderValue, headers: &mut HeaderMap) {
-    headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, page.clone());
+pub(super) fn allow_origin(origin: &HeaderValue, headers: &mut HeaderMap) {
+    headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin.clone());
     headers.append(header::VARY, HeaderValue::from_static("origin"));
 }
 

@@ -33,7 +33,7 @@ use crate::Core;
 use crate::identity::tls::TlsIdentity;
 
 /// The length of the prefix of each gRPC message, in bytes.
-const FRAME_BYTES: usize = 5;
+const GRPC_PREFIX_BYTES: usize = 5;
 
 /// The port that a call came to.
 #[derive(Debug, Clone)]
@@ -49,16 +49,16 @@ pub(super) async fn enter(State(port): State<PortKind>, request: Request, next: 
     let id = port.core().request_ids.get_or_create(request.headers());
     let (path, name) = (request.uri().path(), id.to_str().unwrap_or_default());
     let span = trace_span!(target: TARGET, "call", otel.kind = "server", path, request = name);
-    answer(&port, id, request, next).instrument(span).await
+    handle(&port, id, request, next).instrument(span).await
 }
 
-async fn answer(port: &PortKind, id: HeaderValue, request: Request, next: Next) -> Response {
+async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) -> Response {
     let policy = port.policy(&request);
     let is_grpc = is_grpc(request.headers());
     let uri = request.uri().clone();
     let core = port.core();
-    let page = cross_origin::trusted_origin(request.headers(), &core.pages, || port.addresses());
-    if let Some(preflight) = cross_origin::preflight_response(request.method(), page.as_ref()) {
+    let origin = cross_origin::trusted_origin(request.headers(), &core.pages, || port.addresses());
+    if let Some(preflight) = cross_origin::preflight_response(request.method(), origin.as_ref()) {
         return preflight;
     }
     let connection = request.extensions().get::<Arc<Connection>>().cloned();
@@ -67,14 +67,14 @@ async fn answer(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     let deadline = policy.total_timeout;
     let deadline = deadline.and_then(|limit| Instant::now().checked_add(limit));
     let call = connection.map(|connection| connection.call(deadline));
-    let admitted = if page.is_some() || port.is_open_to_page(&policy, &request) {
+    let admitted = if origin.is_some() || port.is_open_to_page(&policy, &request) {
         port.core().admit(&policy, source, request).await
     } else {
         Err(CallError::ForeignPage)
     };
     let result = match admitted {
         Ok((request, permit)) => {
-            let answer = run(core, &policy, request, next).await;
+            let answer = call_service(core, &policy, request, next).await;
             answer.map(|answer| answer.map(|body| Body::new(ResponseBody::new(body, call, permit))))
         }
         Err(rejection) => Err(rejection),
@@ -86,7 +86,7 @@ async fn answer(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
             Problem::from(rejection).into_response()
         }
     });
-    log(&id, &uri, &response);
+    log_call(&id, &uri, &response);
     let headers = response.headers_mut();
     headers.insert(REQUEST_ID, id);
     // Responses contain text that other people have signed or sent. With this header, browsers show it as text, also in
@@ -100,14 +100,14 @@ async fn answer(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     if policy.any_origin {
         let any_origin = HeaderValue::from_static("*");
         headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, any_origin);
-    } else if let Some(page) = page {
-        cross_origin::allow_origin(&page, headers);
+    } else if let Some(origin) = origin {
+        cross_origin::allow_origin(&origin, headers);
     }
     response
 }
 
 /// Lets the service answer an admitted request.
-async fn run(
+async fn call_service(
     core: &Core,
     policy: &Policy,
     request: Request,
@@ -134,7 +134,7 @@ async fn run(
 }
 
 /// Logs the result of a call. Errors of the node itself are warnings, because callers may ask operators about the id.
-fn log(id: &HeaderValue, uri: &Uri, response: &Response) {
+fn log_call(id: &HeaderValue, uri: &Uri, response: &Response) {
     let request = id.to_str().unwrap_or_default();
     let (path, status) = (uri.path(), response.status());
     let grpc = response.headers().get(Status::GRPC_STATUS);
@@ -181,8 +181,8 @@ impl PortKind {
     fn addresses(&self) -> Vec<String> {
         let mut addresses = self.core().api_addresses();
         if let Self::Api(_, identity, _) = self {
-            let certified = identity.as_ref().map(TlsIdentity::current);
-            addresses.extend(certified.iter().flat_map(|it| it.hosts.iter().cloned()));
+            let certificate = identity.as_ref().map(TlsIdentity::current);
+            addresses.extend(certificate.iter().flat_map(|it| it.hosts.iter().cloned()));
         }
         addresses
     }
@@ -271,7 +271,7 @@ impl Core {
 
 /// Reads the whole request within the deadline.
 async fn read_body(headers: &HeaderMap, body: Body, max_bytes: usize) -> Result<Bytes, CallError> {
-    let max_bytes = max_bytes.saturating_add(FRAME_BYTES);
+    let max_bytes = max_bytes.saturating_add(GRPC_PREFIX_BYTES);
     let content_length = headers.get(header::CONTENT_LENGTH);
     let content_length =
         content_length.and_then(|length| length.to_str().ok()?.parse::<usize>().ok());

@@ -27,12 +27,12 @@ impl GuardedStream {
     pub(crate) fn admit(
         connections: &Arc<Connections>,
         stream: TcpStream,
-        from: SocketAddr,
+        peer: SocketAddr,
     ) -> io::Result<Self> {
         stream.set_nodelay(true)?;
-        let admitted = connections.admit(from, Instant::now());
+        let admitted = connections.admit(peer, Instant::now());
         let entry = admitted.map_err(|full| {
-            tracing::debug!(%from, %full, "a connection was refused");
+            tracing::debug!(from = %peer, %full, "a connection was refused");
             io::Error::other(full)
         })?;
         Ok(Self {
@@ -52,7 +52,7 @@ impl GuardedStream {
         self.endless_call = Some(self.connection().call(None));
     }
 
-    fn check(&self) -> io::Result<()> {
+    fn check_open(&self) -> io::Result<()> {
         if self.connection().is_closing() {
             return Err(io::Error::from(io::ErrorKind::ConnectionAborted));
         }
@@ -68,7 +68,7 @@ impl AsyncRead for GuardedStream {
     ) -> Poll<io::Result<()>> {
         // The task that serves a connection always waits for its next byte, so one waker is enough.
         self.connection().register(context.waker());
-        self.check()?;
+        self.check_open()?;
         Pin::new(&mut self.stream).poll_read(context, buffer)
     }
 }
@@ -79,7 +79,7 @@ impl AsyncWrite for GuardedStream {
         context: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
-        self.check()?;
+        self.check_open()?;
         Pin::new(&mut self.stream).poll_write(context, bytes)
     }
 
@@ -88,7 +88,7 @@ impl AsyncWrite for GuardedStream {
         context: &mut Context<'_>,
         slices: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        self.check()?;
+        self.check_open()?;
         Pin::new(&mut self.stream).poll_write_vectored(context, slices)
     }
 
@@ -97,7 +97,7 @@ impl AsyncWrite for GuardedStream {
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.check()?;
+        self.check_open()?;
         Pin::new(&mut self.stream).poll_flush(context)
     }
 

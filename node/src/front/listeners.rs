@@ -80,11 +80,11 @@ impl Listeners {
 }
 
 fn bind(listener: &'static str, address: SocketAddr) -> Result<TcpListener, StartError> {
-    let bound = TcpListener::bind(address).and_then(|bound| {
-        bound.set_nonblocking(true)?;
-        Ok(bound)
+    let socket = TcpListener::bind(address).and_then(|socket| {
+        socket.set_nonblocking(true)?;
+        Ok(socket)
     });
-    bound.map_err(|source| StartError::Bind {
+    socket.map_err(|source| StartError::Bind {
         listener,
         address,
         source,
@@ -192,13 +192,13 @@ impl Port {
 /// Closes idle connections on the API's port and on the others, and counts the API's connections.
 pub(crate) async fn sweep(
     api: Arc<Connections>,
-    others: Vec<Arc<Connections>>,
+    other_ports: Vec<Arc<Connections>>,
     metrics: Arc<Metrics>,
 ) {
     let mut tick = every(SWEEP_INTERVAL);
     loop {
         tick.tick().await;
-        for connections in others.iter().chain([&api]) {
+        for connections in other_ports.iter().chain([&api]) {
             connections.sweep(Instant::now());
         }
         let count = u64::try_from(api.count()).unwrap_or(u64::MAX);

@@ -48,7 +48,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 pub(crate) use self::enter::is_grpc;
 pub(crate) use self::permits::Permit;
 use self::permits::Permits;
-use self::policy::{Class, PART, Policy, SMALL};
+use self::policy::{Class, IMAGE_PART, Policy, SMALL_BODY};
 use self::reputation::Reputation;
 use crate::config::Limits;
 use crate::front::rate::{RateLimit, quota};
@@ -56,7 +56,7 @@ use crate::front::source::Source;
 
 /// Strangers' notes that are checked at the same time. Each costs at most one signature check, so this limits how much
 /// processor time invalid notes can use.
-const STRANGER_CHECKS: usize = 2;
+const MAX_STRANGER_CHECKS: usize = 2;
 
 /// Permits for notes that name active keys, for a source that has not sent an authentic note yet. This is more than the
 /// number of chairs in one venue who send their first note at the same moment.
@@ -138,11 +138,11 @@ impl Caller {
 #[derive(Debug)]
 pub(crate) struct Admission {
     /// Requests whose bodies are still arriving.
-    arriving: Arc<Permits>,
+    small_bodies: Arc<Permits>,
     /// The same for parts of photographs.
-    arriving_parts: Arc<Permits>,
+    image_bodies: Arc<Permits>,
     /// The same for requests of many megabytes.
-    arriving_large: Arc<Permits>,
+    large_bodies: Arc<Permits>,
     submissions: Arc<Permits>,
     strangers: Arc<Permits>,
     stranger_rate: RateLimit,
@@ -174,9 +174,9 @@ impl Admission {
         let seven_eighths = |all: usize| all.saturating_sub(all.div_euclid(8)).max(1);
         Self {
             // Bodies of up to 16 KiB. This is more than all notes in progress.
-            arriving: Permits::halved(4_096),
-            arriving_parts: Permits::halved(512),
-            arriving_large: Permits::halved(8),
+            small_bodies: Permits::half_each(4_096),
+            image_bodies: Permits::half_each(512),
+            large_bodies: Permits::half_each(8),
             submissions: Permits::new(
                 limits.submissions_in_flight,
                 seven_eighths(limits.submissions_in_flight),
@@ -186,23 +186,23 @@ impl Admission {
                 limits.strangers_in_flight.div_euclid(8).max(1),
             ),
             stranger_rate: RateLimit::new(quota(20, 40), quota(200, 200)),
-            stranger_checks: Arc::new(Semaphore::new(STRANGER_CHECKS)),
-            pages: Permits::halved(512),
-            reports: Permits::halved(512),
-            reads: Permits::halved(limits.reads_in_flight),
-            watchers: Permits::halved(limits.watchers),
+            stranger_checks: Arc::new(Semaphore::new(MAX_STRANGER_CHECKS)),
+            pages: Permits::half_each(512),
+            reports: Permits::half_each(512),
+            reads: Permits::half_each(limits.reads_in_flight),
+            watchers: Permits::half_each(limits.watchers),
             // Ninety desks behind one address, each with a call and a picture in progress.
-            work: Permits::halved(512),
-            visitors: Permits::halved(VISITOR_PERMITS),
+            work: Permits::half_each(512),
+            visitors: Permits::half_each(VISITOR_PERMITS),
             // Each of these calls may add an entry to the log. Ninety desks behind one address may request access at
             // the same time.
             visitor_rate: RateLimit::new(quota(2, 100), quota(20, 200)),
-            photographs: Permits::halved(128),
-            manifests: Permits::halved(16),
-            orders: Permits::halved(64),
+            photographs: Permits::half_each(128),
+            manifests: Permits::half_each(16),
+            orders: Permits::half_each(64),
             // Only one of them takes effect.
-            starts: Permits::halved(8),
-            probes: Permits::halved(512),
+            starts: Permits::half_each(8),
+            probes: Permits::half_each(512),
             operations: Permits::new(64, 64),
             reputation: Reputation::default(),
             limits,
@@ -219,12 +219,12 @@ impl Admission {
         max_bytes: usize,
         source: Source,
     ) -> Result<Permit, RejectReason> {
-        let permits = if max_bytes > PART {
-            &self.arriving_large
-        } else if max_bytes > SMALL {
-            &self.arriving_parts
+        let permits = if max_bytes > IMAGE_PART {
+            &self.large_bodies
+        } else if max_bytes > SMALL_BODY {
+            &self.image_bodies
         } else {
-            &self.arriving
+            &self.small_bodies
         };
         self.count_rejection(Lane::Read, permits.take(source))
     }
@@ -264,12 +264,12 @@ impl Admission {
         let rejection = self.write_rejection().filter(|_| policy.writes);
         let permit = match rejection {
             Some(reason) => Err(reason),
-            None => self.permit(policy, caller),
+            None => self.take_permit(policy, caller),
         };
         self.count_rejection(caller.lane, permit)
     }
 
-    fn permit(&self, policy: &Policy, caller: Caller) -> Result<Permit, RejectReason> {
+    fn take_permit(&self, policy: &Policy, caller: Caller) -> Result<Permit, RejectReason> {
         let source = caller.source;
         match policy.class {
             Class::Submission(_) if caller.lane == Lane::Submit => {
@@ -391,10 +391,10 @@ impl Admission {
     pub(crate) fn has_image_space(&self) -> bool {
         let Limits {
             free_bytes_floor: floor,
-            free_bytes_for_reports: reports,
+            free_bytes_for_reports: reserve,
             ..
         } = self.limits;
-        self.free_bytes.load(Ordering::Relaxed) >= floor.saturating_add(reports)
+        self.free_bytes.load(Ordering::Relaxed) >= floor.saturating_add(reserve)
     }
 
     fn write_rejection(&self) -> Option<RejectReason> {

@@ -36,7 +36,7 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 const ACCEPT_QUEUE: usize = 16;
 
 /// The pause after accepting a connection failed. The most likely reason is a lack of file descriptors.
-const PAUSE: Duration = Duration::from_millis(50);
+const ERROR_PAUSE: Duration = Duration::from_millis(50);
 
 /// A connection from a caller with a node's certificate.
 pub(crate) type PeerStream = TlsStream<GuardedStream>;
@@ -57,8 +57,8 @@ pub(crate) fn incoming(
         loop {
             tokio::select! {
                 accepted = listener.accept() => match accepted {
-                    Ok((stream, from)) => {
-                        if rate.allows(Source::new(from)) {
+                    Ok((stream, peer)) => {
+                        if rate.allows(Source::new(peer)) {
                             let handshake = accept_peer(stream, Arc::clone(&connections), identity.clone());
                             let sender = sender.clone();
                             handshakes.spawn(async move {
@@ -70,7 +70,7 @@ pub(crate) fn incoming(
                     }
                     Err(error) => {
                         tracing::debug!(%error, "a peer's connection was not accepted");
-                        tokio::time::sleep(PAUSE).await;
+                        tokio::time::sleep(ERROR_PAUSE).await;
                     }
                 },
                 _ = sweep.tick() => connections.sweep(Instant::now()),
@@ -93,8 +93,8 @@ async fn accept_peer(
     connections: Arc<Connections>,
     identity: TlsIdentity,
 ) -> io::Result<PeerStream> {
-    let from = stream.peer_addr()?;
-    let stream = GuardedStream::admit(&connections, stream, from)?;
+    let peer = stream.peer_addr()?;
+    let stream = GuardedStream::admit(&connections, stream, peer)?;
     let mut stream = handshake(&identity, stream, HANDSHAKE_TIMEOUT).await?;
     stream.get_mut().0.mark_busy();
     Ok(stream)

@@ -43,7 +43,7 @@ impl Permits {
     }
 
     /// `total` permits in total, and at most half of them for one source.
-    pub(super) fn halved(total: usize) -> Arc<Self> {
+    pub(super) fn half_each(total: usize) -> Arc<Self> {
         Self::new(total, total.div_ceil(2))
     }
 
@@ -58,7 +58,7 @@ impl Permits {
         source: Source,
         limit: usize,
     ) -> Result<Permit, RejectReason> {
-        let share = self.share(source, limit.min(self.per_source));
+        let share = self.take_share(source, limit.min(self.per_source));
         let share = share.ok_or(RejectReason::Share)?;
         Ok(Permit {
             _permit: self.acquire()?,
@@ -81,10 +81,10 @@ impl Permits {
 
     fn acquire(&self) -> Result<OwnedSemaphorePermit, RejectReason> {
         let permit = Arc::clone(&self.free).try_acquire_owned();
-        permit.map_err(|_taken| RejectReason::InFlight)
+        permit.map_err(|_exhausted| RejectReason::InFlight)
     }
 
-    fn share(self: &Arc<Self>, source: Source, limit: usize) -> Option<Share> {
+    fn take_share(self: &Arc<Self>, source: Source, limit: usize) -> Option<Share> {
         let mut in_use = lock(&self.in_use);
         let count = in_use.entry(source).or_default();
         if *count >= limit {
@@ -117,7 +117,7 @@ mod tests {
 
     #[test]
     fn a_place_is_free_again_when_its_call_ends_and_nobody_has_them_all() {
-        let permits = Permits::halved(3);
+        let permits = Permits::half_each(3);
         let held = [1, 1, 2].map(|last| permits.take(source(last)));
         assert!(held.iter().all(Result::is_ok));
         assert_eq!(permits.take(source(1)).unwrap_err(), RejectReason::Share);

@@ -89,13 +89,13 @@ pub(crate) enum RequestBody {
 }
 
 /// The largest request of most kinds. It has room for a note of 8,192 bytes with its frame.
-pub(crate) const SMALL: usize = 16 * 1024;
+pub(crate) const SMALL_BODY: usize = 16 * 1024;
 
 /// The largest part of a photograph. It is so small that a bad network loses little with one part.
-pub(crate) const PART: usize = 64 * 1024;
+pub(crate) const IMAGE_PART: usize = 64 * 1024;
 
 /// The largest request: a manifest with roster and roll, as large as the largest command, and its frame.
-pub(crate) const LARGE: usize = replica::codec::MAX_COMMAND_BYTES.saturating_add(1024);
+pub(crate) const LARGE_BODY: usize = replica::codec::MAX_COMMAND_BYTES.saturating_add(1024);
 
 /// How long a request may take to arrive.
 pub(crate) const ARRIVAL_TIMEOUT: Duration = Duration::from_secs(20);
@@ -111,7 +111,7 @@ const TOTAL_TIMEOUT: Duration = Duration::from_mins(1);
 
 const READ: Policy = Policy {
     class: Class::Read,
-    request: RequestBody::Whole(SMALL),
+    request: RequestBody::Whole(SMALL_BODY),
     response_timeout: Some(RESPONSE_TIMEOUT),
     total_timeout: Some(TOTAL_TIMEOUT),
     needs_election: false,
@@ -157,7 +157,7 @@ const NOTE: Policy = Policy {
 
 const MANIFESTS: Policy = Policy {
     class: Class::Manifest,
-    request: RequestBody::Whole(LARGE),
+    request: RequestBody::Whole(LARGE_BODY),
     response_timeout: Some(ORDER_TIMEOUT),
     ..READ
 };
@@ -170,7 +170,7 @@ const ORDER: Policy = Policy {
 
 const START: Policy = Policy {
     class: Class::Start,
-    request: RequestBody::Whole(LARGE),
+    request: RequestBody::Whole(LARGE_BODY),
     response_timeout: None,
     total_timeout: None,
     ..READ
@@ -214,7 +214,7 @@ pub(crate) const SHEET: Policy = Policy {
 /// A part of a photograph.
 pub(crate) const PHOTOGRAPH: Policy = Policy {
     class: Class::Photograph,
-    request: RequestBody::Whole(PART),
+    request: RequestBody::Whole(IMAGE_PART),
     ..WORK
 };
 

@@ -30,7 +30,7 @@ pub(crate) const TEXT: &str = "text/plain; charset=utf-8";
 const LEADER: &str = "tally-leader";
 
 /// When to retry, in seconds. This is the smallest value that the header allows.
-const SHORT_RETRY: HeaderValue = HeaderValue::from_static("1");
+const RETRY_SECONDS: HeaderValue = HeaderValue::from_static("1");
 
 /// An error response.
 #[derive(Debug)]
@@ -88,7 +88,7 @@ impl IntoResponse for Problem {
                 | StatusCode::TOO_MANY_REQUESTS
                 | StatusCode::SERVICE_UNAVAILABLE
         ) {
-            headers.insert(header::RETRY_AFTER, SHORT_RETRY);
+            headers.insert(header::RETRY_AFTER, RETRY_SECONDS);
         }
         if let Some(leader) = self
             .leader

@@ -56,30 +56,30 @@ pub(super) async fn caller(
     stream: &mut TcpStream,
 ) -> io::Result<ConnectionOrigin> {
     /// The first connection without a header is logged; later ones are not.
-    static WARNING: Once = Once::new();
+    static WARN_ONCE: Once = Once::new();
 
-    let from = stream.peer_addr()?;
-    if !proxies.contains(from.ip()) {
-        return Ok(ConnectionOrigin::Known(from));
+    let peer = stream.peer_addr()?;
+    if !proxies.contains(peer.ip()) {
+        return Ok(ConnectionOrigin::Known(peer));
     }
     let origin = timeout(HEADER_TIMEOUT, async {
-        let mut first = [0];
-        stream.peek(&mut first).await?;
-        if first == [TLS_HANDSHAKE] {
-            return Ok(ConnectionOrigin::ProxyMachine(from));
+        let mut first_byte = [0];
+        stream.peek(&mut first_byte).await?;
+        if first_byte == [TLS_HANDSHAKE] {
+            return Ok(ConnectionOrigin::ProxyMachine(peer));
         }
         let source = read_header(stream).await?;
-        Ok(ConnectionOrigin::Known(source.unwrap_or(from)))
+        Ok(ConnectionOrigin::Known(source.unwrap_or(peer)))
     });
     let origin = origin.await;
-    let origin = origin.unwrap_or_else(|_late| Err(io::Error::from(io::ErrorKind::TimedOut)));
+    let origin = origin.unwrap_or_else(|_elapsed| Err(io::Error::from(io::ErrorKind::TimedOut)));
     let origin = origin.inspect_err(|error| {
-        tracing::warn!(proxy = %from, %error, "a proxy did not send a valid PROXY header");
+        tracing::warn!(proxy = %peer, %error, "a proxy did not send a valid PROXY header");
     })?;
     if matches!(origin, ConnectionOrigin::ProxyMachine(_)) {
-        WARNING.call_once(|| {
+        WARN_ONCE.call_once(|| {
             tracing::warn!(
-                proxy = %from.ip(),
+                proxy = %peer.ip(),
                 "a connection from a proxy's address has no PROXY header and counts as that machine's own; if the \
                  proxy has passed it on, turn on the PROXY protocol there (HAProxy: `send-proxy-v2`)"
             );
@@ -99,7 +99,7 @@ async fn read_header(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Option
             Err(error) => return Err(io::Error::new(io::ErrorKind::InvalidData, error)),
         }
         let read_len = header.len();
-        let total_len = length(&header);
+        let total_len = header_length(&header);
         if total_len <= read_len || total_len > MAX_HEADER_BYTES {
             let error = "the PROXY header is too long";
             return Err(io::Error::new(io::ErrorKind::InvalidData, error));
@@ -111,7 +111,7 @@ async fn read_header(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Option
 }
 
 /// The length of a header with this beginning, as far as it is known. The header of version 1 ends with its line.
-fn length(header: &[u8]) -> usize {
+fn header_length(header: &[u8]) -> usize {
     if !header.starts_with(V2_SIGNATURE) {
         return header.len().saturating_add(1);
     }
@@ -173,10 +173,10 @@ mod tests {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await?;
         let mut client = TcpStream::connect(listener.local_addr()?).await?;
         client.write_all(bytes).await?;
-        let (mut stream, from) = listener.accept().await?;
+        let (mut stream, peer) = listener.accept().await?;
         let proxies = Proxies::try_from(vec!["127.0.0.1".to_owned()]).unwrap();
         let opened_by = caller(&proxies, &mut stream).await?;
-        if opened_by == ConnectionOrigin::ProxyMachine(from) {
+        if opened_by == ConnectionOrigin::ProxyMachine(peer) {
             let mut rest = vec![0; bytes.len()];
             stream.read_exact(&mut rest).await?;
             assert_eq!(rest, bytes, "the handshake stays in the stream");

@@ -20,16 +20,18 @@ pub(crate) struct RequestIds {
 }
 
 impl RequestIds {
-    pub(crate) fn new(node: &str, run: u64) -> Self {
+    pub(crate) fn new(node: &str, run_id: u64) -> Self {
         Self {
-            prefix: format!("{node}-{run:x}"),
+            prefix: format!("{node}-{run_id:x}"),
             next: AtomicU64::new(1),
         }
     }
 
     /// The id from the call, if a proxy has set one, or a new id.
     pub(crate) fn get_or_create(&self, headers: &HeaderMap) -> HeaderValue {
-        let from_proxy = headers.get(REQUEST_ID).filter(|id| is_an_id(id.as_bytes()));
+        let from_proxy = headers
+            .get(REQUEST_ID)
+            .filter(|id| is_valid_id(id.as_bytes()));
         from_proxy.cloned().unwrap_or_else(|| self.create())
     }
 
@@ -41,7 +43,7 @@ impl RequestIds {
     }
 }
 
-fn is_an_id(text: &[u8]) -> bool {
+fn is_valid_id(text: &[u8]) -> bool {
     let is_allowed = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_.:+/=".contains(byte);
     (1..=MAX_LENGTH).contains(&text.len()) && text.iter().all(is_allowed)
 }

@@ -45,7 +45,7 @@ impl ResponseBody {
     fn set_deadline(&mut self, deadline: Option<Instant>) {
         self.deadline = deadline;
         if let Some(call) = &self.call {
-            call.part_due(deadline);
+            call.set_chunk_deadline(deadline);
         }
     }
 

@@ -8,7 +8,7 @@ const CHAIR: KeyId = KeyId::from_bytes([1; 4]);
 
 const NOTE: Policy = Policy {
     class: Class::Submission(Carrier::Grpc),
-    request: policy::RequestBody::Whole(SMALL),
+    request: policy::RequestBody::Whole(SMALL_BODY),
     response_timeout: None,
     total_timeout: None,
     needs_election: true,

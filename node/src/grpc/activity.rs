@@ -26,9 +26,9 @@ impl Activity for Service {
         request: Request<GetActivityRequest>,
     ) -> Result<Response<NodeActivity>, Status> {
         let core = &self.core;
-        let read = core.read_tables(ReadFor::Chair, |core, tables| activity(core, tables));
-        let shared = self.activity.get_fresh(MAX_AGE, read).await?;
-        let mut activity = NodeActivity::clone(&shared);
+        let read = core.read_tables(ReadFor::Chair, |core, tables| read_activity(core, tables));
+        let cached = self.activity.get_fresh(MAX_AGE, read).await?;
+        let mut activity = NodeActivity::clone(&cached);
         if networks::check(&core.desks, request.extensions()).is_err() {
             activity.desks = None;
         }
@@ -36,7 +36,7 @@ impl Activity for Service {
     }
 }
 
-fn activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fault> {
+fn read_activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fault> {
     let view = &View::new(tables);
     let progress = Progress::read(view)?;
     let title = view.shared_rules()?.map(|rules| rules.title().to_owned());
@@ -62,8 +62,8 @@ fn activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fault> {
 fn desks<T: Tables>(core: &Core, tables: &T) -> Result<node_activity::Desks, Fault> {
     let waiting = work::waiting_work(core, tables)?;
     let queue = |kind| {
-        let found = waiting.queues.iter().find(|queue| queue.queue == kind);
-        found.map(|queue| node_activity::Queue {
+        let matching = waiting.queues.iter().find(|queue| queue.queue == kind);
+        matching.map(|queue| node_activity::Queue {
             waiting: queue.waiting,
             oldest_seconds: queue.oldest_seconds.unwrap_or_default(),
         })

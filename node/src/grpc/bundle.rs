@@ -46,7 +46,7 @@ fn receipt_of<T: Tables>(core: &Core, view: &View<'_, T>, leaf: LeafIndex) -> Re
         return Ok(Bytes::new());
     }
     Ok(
-        match receipts::make(core, view, leaf, ReceiptLevel::Receipt)? {
+        match receipts::build(core, view, leaf, ReceiptLevel::Receipt)? {
             ReceiptLookup::Receipt(receipt) => receipt,
             ReceiptLookup::Pending | ReceiptLookup::Unknown => Bytes::new(),
         },

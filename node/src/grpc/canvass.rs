@@ -8,7 +8,7 @@ use proto::v1::{CanvassDocument, GetCanvassRequest};
 use tonic::{Request, Response, Status};
 
 use super::Service;
-use super::results::confirm;
+use super::results::confirm_state;
 
 #[tonic::async_trait]
 impl Canvass for Service {
@@ -17,13 +17,13 @@ impl Canvass for Service {
         request: Request<GetCanvassRequest>,
     ) -> Result<Response<CanvassDocument>, Status> {
         let GetCanvassRequest { local, unreleased } = request.into_inner();
-        confirm(&self.core, local).await?;
+        confirm_state(&self.core, local).await?;
         let visibility = if unreleased {
             Shown::Everything
         } else {
             Shown::Released
         };
-        let make = self.core.read_for_caller(move |_, view| {
+        let compute = self.core.read_public(move |_, view| {
             let canvass = export::canvass::Canvass::read(view, visibility)?;
             let json = serde_json::json!(canvass).to_string().into();
             Ok((view.tree_size()?.get(), CanvassDocument { json }))
@@ -31,7 +31,7 @@ impl Canvass for Service {
         let size = self.core.applied_size().get();
         let newest = self
             .canvass
-            .get(visibility, size, Duration::ZERO, make)
+            .get(visibility, size, Duration::ZERO, compute)
             .await?;
         Ok(Response::new(CanvassDocument::clone(&newest)))
     }

@@ -70,7 +70,7 @@ impl Cluster for Service {
         let JoinRequest { order, bundle } = request.into_inner();
         let bundle = bundle.ok_or_else(|| status::invalid("the bundle is missing"))?;
         let verified = bundles::run_throttled(&self.core, move |core| {
-            let (bundle, election) = recovery::open(core, bundle)?;
+            let (bundle, election) = recovery::open_bundle(core, bundle)?;
             let result = authority::verify_join(core, &order, &election);
             Ok::<_, Status>((bundle, election, result))
         });
@@ -110,23 +110,23 @@ impl Cluster for Service {
 }
 
 async fn execute(core: &Arc<Core>, order: &Order) -> Result<(), OrderError> {
-    let expects = order.expects;
+    let expected = order.expects;
     match &order.verb {
-        OrderVerb::Drain(ordinal) => drain(core, *ordinal, expects, true).await?,
-        OrderVerb::Resume(ordinal) => drain(core, *ordinal, expects, false).await?,
+        OrderVerb::Drain(ordinal) => set_drained(core, *ordinal, expected, true).await?,
+        OrderVerb::Resume(ordinal) => set_drained(core, *ordinal, expected, false).await?,
         OrderVerb::ResumeCosigning(ordinal) => {
-            check_target(core, *ordinal, expects)?;
+            check_target(core, *ordinal, expected)?;
             order::resume(core).await?;
         }
-        OrderVerb::Transfer(ordinal) => transfer(core, *ordinal, expects).await?,
+        OrderVerb::Transfer(ordinal) => transfer(core, *ordinal, expected).await?,
         OrderVerb::Found(_) => {
-            let what = "this node already has an election, so it cannot found a cluster";
+            let message = "this node already has an election, so it cannot found a cluster";
             let advice = "check the cluster's status";
-            return Err(OrderRefusal::new("runs_already", what, advice).into());
+            return Err(OrderRefusal::new("runs_already", message, advice).into());
         }
         verb @ (OrderVerb::Add { .. } | OrderVerb::Voters(_) | OrderVerb::Leave(_)) => {
             let members = manifest_members(core).await?;
-            members::change(core, &members, expects, verb).await?;
+            members::change(core, &members, expected, verb).await?;
         }
     }
     Ok(())
@@ -143,12 +143,12 @@ async fn manifest_members(core: &Arc<Core>) -> Result<ManifestMembers, Status> {
     members.ok_or_else(status::not_initialized)
 }
 
-async fn transfer(core: &Arc<Core>, ordinal: u64, expects: u64) -> Result<(), OrderRefusal> {
+async fn transfer(core: &Arc<Core>, ordinal: u64, expected: u64) -> Result<(), OrderRefusal> {
     let status = core.replica.status();
-    if status.term != expects {
+    if status.term != expected {
         return Err(OrderRefusal::new(
             "overtaken",
-            format!("the term is {} by now, not {expects}", status.term),
+            format!("the term is {} by now, not {expected}", status.term),
             "check the cluster's status: another node may already lead",
         ));
     }
@@ -173,7 +173,7 @@ async fn transfer(core: &Arc<Core>, ordinal: u64, expects: u64) -> Result<(), Or
 }
 
 /// Checks that an order is for this node and for this run of its process.
-fn check_target(core: &Core, ordinal: u64, expects: u64) -> Result<(), OrderRefusal> {
+fn check_target(core: &Core, ordinal: u64, expected: u64) -> Result<(), OrderRefusal> {
     if ordinal != core.whoami.ordinal {
         return Err(OrderRefusal::new(
             "other_node",
@@ -184,7 +184,7 @@ fn check_target(core: &Core, ordinal: u64, expects: u64) -> Result<(), OrderRefu
             "send it to the node that it names",
         ));
     }
-    if expects != core.run_id {
+    if expected != core.run_id {
         return Err(OrderRefusal::new(
             "overtaken",
             "this process started after the order was given",
@@ -195,13 +195,13 @@ fn check_target(core: &Core, ordinal: u64, expects: u64) -> Result<(), OrderRefu
 }
 
 /// Prepares this node to be stopped, or reverts that.
-async fn drain(
+async fn set_drained(
     core: &Arc<Core>,
     ordinal: u64,
-    expects: u64,
+    expected: u64,
     is_drain: bool,
 ) -> Result<(), OrderRefusal> {
-    check_target(core, ordinal, expects)?;
+    check_target(core, ordinal, expected)?;
     if !is_drain {
         core.replica.stand_for_election(true);
         core.admission.resume();

@@ -6,7 +6,7 @@ use receipt::Leaf;
 use tonic::{Request, Response, Status};
 
 use super::Service;
-use super::results::confirm;
+use super::results::confirm_state;
 use crate::ReadFor;
 use crate::figures::effect;
 use crate::front::access::Access;
@@ -28,7 +28,7 @@ impl Effects for Service {
         ) {
             access.check_all()?;
         }
-        confirm(&self.core, false).await?;
+        confirm_state(&self.core, false).await?;
         let mut effect = effect::read(&self.core, ReadFor::Public, effect_query).await?;
         // The effect of a publish has the totals and leaders that the embargo still hides.
         if access.check_all().is_err() {

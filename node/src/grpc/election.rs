@@ -62,8 +62,8 @@ impl Service {
         let mut index = 0_u64;
         while let Some(part) = stream.message().await? {
             let Some(recover_request::Part::Leaves(leaves)) = part.part else {
-                let what = "all later messages of a recovery must contain leaves";
-                return Err(Status::invalid_argument(what).into());
+                let message = "all later messages of a recovery must contain leaves";
+                return Err(Status::invalid_argument(message).into());
             };
             for entry in leaves.entries {
                 let leaf = LeafIndex::new(index);
@@ -75,7 +75,7 @@ impl Service {
         }
         authority::verify_succession(&self.core, &order_copy, &succession.manifest).await?;
         let outcome = succession.finish(&self.core, support).await?;
-        Ok(answer(&self.core, &outcome))
+        Ok(encode_outcome(&self.core, &outcome))
     }
 }
 
@@ -109,7 +109,7 @@ impl Election for Service {
                     let succession = recovery::check(core, bundle, members)?;
                     (succession.manifest, succession.members)
                 } else {
-                    let start = check(core, bundle, members)?;
+                    let start = check_founding(core, bundle, members)?;
                     (start.manifest, start.members)
                 };
                 check_order(core, &order, &manifest, &members)?;
@@ -117,7 +117,10 @@ impl Election for Service {
             });
             checked.await?.admit(&self.core)?;
             if let Some(refill) = refill {
-                let leaves = refill.leaf_hashes.iter().map(|hash| status::hash(hash));
+                let leaves = refill
+                    .leaf_hashes
+                    .iter()
+                    .map(|hash| status::parse_hash(hash));
                 let leaves = leaves.collect::<Result<_, _>>()?;
                 self.core.refill.set(leaves, self.core.has_begun()?);
             }
@@ -130,22 +133,22 @@ impl Election for Service {
         let founding = async {
             let (bundle, members, order) = split_request(request.into_inner())?;
             let checked = bundles::run_throttled(&self.core, move |core| {
-                let start = check(core, bundle, members)?;
+                let start = check_founding(core, bundle, members)?;
                 check_order(core, &order, &start.manifest, &start.members)?;
                 Ok::<_, OrderError>(start)
             });
             let start = checked.await?;
             let _guard = self.lock_start()?;
             if self.core.initialized() && self.core.applied_size().get() > 0 {
-                let what = "this cluster already has an election";
-                return Err(Status::already_exists(what).into());
+                let message = "this cluster already has an election";
+                return Err(Status::already_exists(message).into());
             }
             start.members.admit(&self.core)?;
             let level = start.members.found(&self.core).await?.level;
             submission::check_open(&self.core)?;
             let command = Command::manifest(self.core.command_time(), start.note, start.files);
             let outcome = submission::record_first(&self.core, command, level).await?;
-            Ok(answer(&self.core, &outcome))
+            Ok(encode_outcome(&self.core, &outcome))
         };
         to_response(founding.await)
     }
@@ -164,7 +167,7 @@ impl Election for Service {
         let bundle = request.into_inner().bundle;
         let bundle = bundle.ok_or_else(|| status::invalid("the bundle is missing"))?;
         let checked = bundles::run_throttled(&self.core, move |core| {
-            let (_, election) = recovery::open(core, bundle)?;
+            let (_, election) = recovery::open_bundle(core, bundle)?;
             let origin = &core.whoami.origin;
             let recovered = election.recovery_of(origin).ok_or_else(|| {
                 Status::failed_precondition("no version of the bundle recovers this node's log")
@@ -193,10 +196,8 @@ fn split_request(request: InitRequest) -> Result<(Bundle, Vec<Member>, Bytes), S
 }
 
 /// The answer to a request to start a cluster.
-fn to_response(
-    started: Result<InitResponse, OrderError>,
-) -> Result<Response<InitResponse>, Status> {
-    match started {
+fn to_response(result: Result<InitResponse, OrderError>) -> Result<Response<InitResponse>, Status> {
+    match result {
         Ok(response) => Ok(Response::new(response)),
         Err(OrderError::Refused(why)) => {
             tracing::warn!(code = why.code, %why, "a request to start a cluster was refused");
@@ -222,7 +223,7 @@ fn refused(why: impl Into<Refusal>) -> InitResponse {
     }
 }
 
-fn answer(core: &Core, outcome: &Outcome) -> InitResponse {
+fn encode_outcome(core: &Core, outcome: &Outcome) -> InitResponse {
     match outcome {
         Outcome::Refused { refusal, .. } => refused(refusal),
         Outcome::Recorded { .. } => initialized(core),
@@ -241,7 +242,7 @@ fn initialized(core: &Core) -> InitResponse {
 }
 
 /// The content of a checked request to start a cluster.
-struct Start {
+struct Founding {
     manifest: Manifest,
     note: Vec<u8>,
     files: Vec<Vec<u8>>,
@@ -249,11 +250,11 @@ struct Start {
 }
 
 /// Checks a request against the pinned manifest, this node's own line in it, and the members.
-fn check(core: &Core, bundle: Bundle, members: Vec<Member>) -> Result<Start, Status> {
+fn check_founding(core: &Core, bundle: Bundle, members: Vec<Member>) -> Result<Founding, Status> {
     let (note, manifest) = pinned_manifest(core, &bundle)?;
     whoami::check_node_line(&core.whoami, &core.disk.public, &manifest)
         .map_err(|error| Status::failed_precondition(error.to_string()))?;
-    Ok(Start {
+    Ok(Founding {
         members: InitialMembers::new(&manifest, members)?,
         files: bundle
             .files
@@ -269,8 +270,8 @@ fn check(core: &Core, bundle: Bundle, members: Vec<Member>) -> Result<Start, Sta
 /// Whether this node's log is the successor of a lost one. Only the first version shows that, because the first bundle
 /// also contains successors that were signed before the night.
 fn is_successor_log(core: &Core, bundle: &Bundle) -> Result<bool, Status> {
-    let (_, first) = pinned_manifest(core, bundle)?;
-    Ok(first.origin != core.whoami.origin)
+    let (_, genesis) = pinned_manifest(core, bundle)?;
+    Ok(genesis.origin != core.whoami.origin)
 }
 
 /// The manifest that this node has pinned. The other versions are not parsed.
@@ -279,7 +280,7 @@ fn pinned_manifest(core: &Core, bundle: &Bundle) -> Result<(SignedNote, Manifest
         let note = SignedNote::parse_within(&version.note, Limits::MANIFEST)
             .map_err(|error| status::invalid(&format!("the manifest: {error}")))?;
         if note.text_hash() == core.whoami.genesis {
-            let manifest = manifest(&note)
+            let manifest = parse_manifest(&note)
                 .map_err(|malformed| status::invalid(&format!("the manifest: {malformed}")))?;
             return Ok((note, manifest));
         }
@@ -289,7 +290,7 @@ fn pinned_manifest(core: &Core, bundle: &Bundle) -> Result<(SignedNote, Manifest
     ))
 }
 
-fn manifest(note: &SignedNote) -> Result<Manifest, String> {
+fn parse_manifest(note: &SignedNote) -> Result<Manifest, String> {
     let leaf = receipt::Leaf::parse(note).map_err(|malformed| malformed.to_string())?;
     leaf.manifest()
         .cloned()

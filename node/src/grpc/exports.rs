@@ -10,13 +10,13 @@ use proto::v1::{ExportChunk, ExportHead, FeedPage, GetExportRequest, GetFeedRequ
 use tonic::{Request, Response, Status};
 
 use super::Service;
-use super::results::confirm;
+use super::results::confirm_state;
 use crate::figures::contest::{self, ContestNames};
 use crate::figures::export_cache::ExportSet;
 use crate::grpc::status;
 
 /// The number of file bytes in one message.
-const CHUNK: usize = 256 * 1024;
+const CHUNK_BYTES: usize = 256 * 1024;
 
 #[tonic::async_trait]
 impl Exports for Service {
@@ -34,24 +34,24 @@ impl Exports for Service {
             all_contests,
         } = request.into_inner();
         let format = Download::parse(&format).ok_or_else(|| status::invalid(Download::CHOICES))?;
-        status::one_or_all(&contest, all_contests)?;
-        confirm(&self.core, local).await?;
+        status::check_contest_choice(&contest, all_contests)?;
+        confirm_state(&self.core, local).await?;
         let contest = contest::choose(&self.core, &contest)?;
         let exports = if all_contests {
             self.exports.for_all_files(format).await?
         } else {
             vec![self.exports.for_file(format, contest).await?]
         };
-        let mut all = Vec::new();
+        let mut messages = Vec::new();
         for export_set in exports {
             let file = self.exports.file(&export_set, format).await?.plain;
             let head = ExportHead {
                 linearizable: !local,
-                ..head(&export_set, format, &file)
+                ..export_head(&export_set, format, &file)
             };
-            all.extend(chunks(head, file).map(Ok));
+            messages.extend(chunks(head, file).map(Ok));
         }
-        Ok(Response::new(Box::pin(futures::stream::iter(all))))
+        Ok(Response::new(Box::pin(futures::stream::iter(messages))))
     }
 
     async fn get_feed(
@@ -73,7 +73,7 @@ impl Exports for Service {
     }
 }
 
-fn head(export_set: &ExportSet, format: Download, file: &[u8]) -> ExportHead {
+fn export_head(export_set: &ExportSet, format: Download, file: &[u8]) -> ExportHead {
     let log = export_set.publication.log;
     let ContestNames { current, others } = export_set.contests.clone();
     ExportHead {
@@ -92,16 +92,16 @@ fn head(export_set: &ExportSet, format: Download, file: &[u8]) -> ExportHead {
 
 /// The messages of one file. They share its bytes.
 fn chunks(head: ExportHead, file: Bytes) -> impl Iterator<Item = ExportChunk> {
-    let first = ExportChunk {
+    let head_chunk = ExportChunk {
         data: Bytes::new(),
         head: Some(head),
     };
-    let pieces = (0..file.len()).step_by(CHUNK).map(move |from| {
-        let to = from.saturating_add(CHUNK).min(file.len());
+    let data_chunks = (0..file.len()).step_by(CHUNK_BYTES).map(move |from| {
+        let to = from.saturating_add(CHUNK_BYTES).min(file.len());
         ExportChunk {
             data: file.slice(from..to),
             head: None,
         }
     });
-    std::iter::once(first).chain(pieces)
+    std::iter::once(head_chunk).chain(data_chunks)
 }

@@ -42,7 +42,7 @@ use tonic_health::server::HealthReporter;
 use crate::Core;
 use crate::figures::export_cache::ExportCache;
 use crate::figures::newest::ResponseCache;
-use crate::front::policy::LARGE;
+use crate::front::policy::LARGE_BODY;
 
 /// The shared data of the services. Each file of this folder implements one generated trait for it.
 #[derive(Debug)]
@@ -84,8 +84,8 @@ pub(crate) fn routes(
         .add_service(EffectsServer::from_arc(service()))
         .add_service(TraceServer::from_arc(service()))
         .add_service(TransparencyServer::from_arc(service()))
-        .add_service(ElectionServer::from_arc(service()).max_decoding_message_size(LARGE))
-        .add_service(ClusterServer::from_arc(service()).max_decoding_message_size(LARGE))
+        .add_service(ElectionServer::from_arc(service()).max_decoding_message_size(LARGE_BODY))
+        .add_service(ClusterServer::from_arc(service()).max_decoding_message_size(LARGE_BODY))
         .add_service(ActivityServer::from_arc(service()))
         .add_service(StatusServer::from_arc(service()));
     Ok((routes, reporter))

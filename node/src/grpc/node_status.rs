@@ -53,7 +53,7 @@ impl StatusService for Service {
         });
         let tree = tree.await?;
         let checks = readiness::current(core).await;
-        let mut status = message(core, tree, &checks);
+        let mut status = encode_status(core, tree, &checks);
         if let Some(test) = test {
             add_test(&mut status, test);
         }
@@ -97,7 +97,7 @@ struct TreeStatus {
     embargo: Option<Embargo>,
 }
 
-fn message(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStatus {
+fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStatus {
     let whoami = &core.whoami;
     let members = tree.members.as_ref();
     let checkpoint_size = core.disk.checkpoints.newest_size().get();
@@ -151,8 +151,8 @@ fn message(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStat
         installed_build: installed_build().unwrap_or_default(),
         rule_level: tree.rule_level.get(),
         known_rule_level: RuleLevel::NEWEST.get(),
-        way_back_seconds: match rule_level::next(core, tree.rule_level) {
-            NextLevel::In(_, remaining) => Some(remaining.as_secs()),
+        way_back_seconds: match rule_level::next_level(core, tree.rule_level) {
+            NextLevel::After(_, remaining) => Some(remaining.as_secs()),
             NextLevel::Unknown | NextLevel::Upgrading => None,
         },
         embargo: tree.embargo,

@@ -42,14 +42,14 @@ pub(crate) async fn serve(
     identity: TlsIdentity,
     core: Arc<Core>,
     guard: PeerGuard,
-    clients: Handle,
+    client_runtime: Handle,
     stopping: CancellationToken,
 ) -> Result<(), tonic::transport::Error> {
     let raft = RaftService::new(core.replica.inbound(), guard.clone());
     let peer = PeerServer::new(PeerService {
         core,
         guard,
-        clients,
+        client_runtime,
     });
     let incoming = match tokio::net::TcpListener::from_std(listener) {
         Ok(listener) => incoming(listener, identity, stopping.clone()),
@@ -75,7 +75,7 @@ struct PeerService {
     core: Arc<Core>,
     guard: PeerGuard,
     /// The runtime that serves clients. Work for them must not delay consensus.
-    clients: Handle,
+    client_runtime: Handle,
 }
 
 #[tonic::async_trait]
@@ -84,10 +84,10 @@ impl Peer for PeerService {
         &self,
         request: Request<ForwardRequest>,
     ) -> Result<Response<ForwardResponse>, Status> {
-        let from = self.guard.check(&request)?;
+        let caller = self.guard.check(&request)?;
         self.core
             .completions
-            .record_caller(from, self.core.uptime());
+            .record_caller(caller, self.core.uptime());
         let _permit = self
             .core
             .admission
@@ -102,7 +102,7 @@ impl Peer for PeerService {
         let command =
             replica::codec::read(command).map_err(|error| status::invalid(&error.to_string()))?;
         if authentic {
-            submission::verify_ahead(&self.core, &self.clients, &command.command);
+            submission::verify_ahead(&self.core, &self.client_runtime, &command.command);
         }
         let recorded = submission::record_forwarded(&self.core, command, authentic);
         let recorded = recorded.instrument(span);
@@ -121,7 +121,7 @@ impl Peer for PeerService {
         &self,
         request: Request<CosignRequest>,
     ) -> Result<Response<CosignResponse>, Status> {
-        let from = self.guard.check(&request)?;
+        let caller = self.guard.check(&request)?;
         let request = request.into_inner();
         let tree = answer::parse_request(&request)
             .ok_or_else(|| status::invalid("a root has 32 bytes"))?;
@@ -129,12 +129,12 @@ impl Peer for PeerService {
         // Without callers, it is enough to complete the last request if no checkpoint follows it.
         if self.core.awaited_receipts.has_callers() {
             let (core, checkpoint) = (Arc::clone(&self.core), request.checkpoint.clone());
-            self.clients
+            self.client_runtime
                 .spawn(gossip::complete(core, checkpoint, line_receiver));
         } else {
             drop(line_receiver);
         }
-        let answer = answer::answer(&self.core, from, tree).await;
+        let answer = answer::answer(&self.core, caller, tree).await;
         match &answer {
             Ok(line) => {
                 if let Err(line) = line_sender.send(line.clone()) {
@@ -143,7 +143,7 @@ impl Peer for PeerService {
             }
             Err(Refusal::Mismatch) => {
                 let core = Arc::clone(&self.core);
-                tokio::spawn(gossip::compare_request(core, from, request.checkpoint));
+                tokio::spawn(gossip::compare_request(core, caller, request.checkpoint));
             }
             Err(_) => {}
         }
@@ -154,11 +154,11 @@ impl Peer for PeerService {
         &self,
         request: Request<PublishRequest>,
     ) -> Result<Response<PublishResponse>, Status> {
-        let from = self.guard.check(&request)?;
+        let caller = self.guard.check(&request)?;
         let checkpoint = request.into_inner().checkpoint;
         let read = self
             .core
-            .read(move |core, view| gossip::receive_published(core, view, from, &checkpoint));
+            .read(move |core, view| gossip::receive_published(core, view, caller, &checkpoint));
         read.await?;
         Ok(self.guard.answer(PublishResponse {}))
     }
@@ -167,8 +167,8 @@ impl Peer for PeerService {
         &self,
         request: Request<GossipRequest>,
     ) -> Result<Response<GossipResponse>, Status> {
-        let from = self.guard.check(&request)?;
-        let answer = gossip::answer(&self.core, from, request.into_inner()).await?;
+        let caller = self.guard.check(&request)?;
+        let answer = gossip::answer(&self.core, caller, request.into_inner()).await?;
         Ok(self.guard.answer(answer))
     }
 
@@ -220,7 +220,7 @@ impl Peer for PeerService {
     ) -> Result<Response<StoreImageResponse>, Status> {
         self.guard.check(&request)?;
         let StoreImageRequest { hash, bytes } = request.into_inner();
-        if !images::store(&self.core, status::hash(&hash)?, bytes).await? {
+        if !images::store(&self.core, status::parse_hash(&hash)?, bytes).await? {
             return Err(status::invalid("the bytes do not match the hash"));
         }
         Ok(self.guard.answer(StoreImageResponse {}))
@@ -231,8 +231,10 @@ impl Peer for PeerService {
         request: Request<FetchImageRequest>,
     ) -> Result<Response<FetchImageResponse>, Status> {
         self.guard.check(&request)?;
-        let hash = status::hash(&request.into_inner().hash)?;
-        let bytes = images::image(&self.core, hash).await?.unwrap_or_default();
+        let hash = status::parse_hash(&request.into_inner().hash)?;
+        let bytes = images::read_local(&self.core, hash)
+            .await?
+            .unwrap_or_default();
         Ok(self.guard.answer(FetchImageResponse { bytes }))
     }
 
@@ -240,20 +242,20 @@ impl Peer for PeerService {
         &self,
         request: Request<AgreeRequest>,
     ) -> Result<Response<AgreeResponse>, Status> {
-        let from = self.guard.check(&request)?;
-        let members = status::hash(&request.into_inner().members)?;
+        let caller = self.guard.check(&request)?;
+        let members = status::parse_hash(&request.into_inner().members)?;
         let core = Arc::clone(&self.core);
         let agreement = blocking::run(move || bootstrap::agree(&core, members));
         agreement
             .await
             .map_err(|_interrupted| ReadError::Interrupted)??;
         tracing::info!(
-            peer = from,
+            peer = caller,
             "agreed to start with the members that it names"
         );
         Ok(self.guard.answer(AgreeResponse {
-            rule_level: Support::OWN.level.get(),
-            restores_amendments: Support::OWN.restores_amendments,
+            rule_level: Support::THIS_RELEASE.level.get(),
+            restores_amendments: Support::THIS_RELEASE.restores_amendments,
         }))
     }
 }

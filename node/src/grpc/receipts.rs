@@ -18,7 +18,7 @@ impl Service {
         match leaf {
             Leaf::LeafIndex(index) => Ok(LeafLocation::At(LeafIndex::new(index))),
             Leaf::LeafHash(bytes) => {
-                let hash = LeafHash::from_hash(status::hash(&bytes)?);
+                let hash = LeafHash::from_hash(status::parse_hash(&bytes)?);
                 Ok(receipts::locate(&self.core, hash).await?)
             }
             Leaf::Code(code) => {
@@ -38,7 +38,7 @@ impl Service {
                 }
             }
             Leaf::TextHash(bytes) => {
-                let hash = status::hash(&bytes)?;
+                let hash = status::parse_hash(&bytes)?;
                 let leaf = self
                     .core
                     .read_as(ReadFor::Chair, move |_, view| view.leaf_by_text(&hash))

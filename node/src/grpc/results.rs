@@ -27,7 +27,7 @@ use tonic_prost::ProstCodec;
 use tower::service_fn;
 
 use super::shared_answer::{SharedAnswer, SharedCodec};
-use crate::figures::newest::{PACE, ResponseCache};
+use crate::figures::newest::{MIN_GAP, ResponseCache};
 use crate::figures::outlook::{self, QuestionFilter};
 use crate::figures::{CACHED_SNAPSHOTS, Detail, contest, snapshot};
 use crate::front::access::Access;
@@ -35,14 +35,14 @@ use crate::grpc::status;
 use crate::{Core, ReadError};
 
 /// The number of units that are listed for each area: the default and the maximum.
-const OPEN_UNITS: usize = 50;
-const MAX_OPEN_UNITS: usize = 2_000;
+const DEFAULT_UNITS: usize = 50;
+const MAX_UNITS: usize = 2_000;
 
 #[derive(Debug, Clone)]
 pub(crate) struct ResultsService {
     core: Arc<Core>,
     /// The newest snapshot of each kind, encoded.
-    newest: Arc<ResponseCache<SnapshotKey, Bytes>>,
+    cache: Arc<ResponseCache<SnapshotKey, Bytes>>,
 }
 
 /// A kind of snapshot: its level of detail, which reports it contains, and its contest or `None` for all.
@@ -50,13 +50,13 @@ type SnapshotKey = (Detail, Shown, Option<ContestId>);
 
 /// The pause between two snapshots for one client grows by this for each client. All clients together therefore get at
 /// most a thousand snapshots a second, which takes a small part of one core.
-const PACE_PER_WATCHER: Duration = Duration::from_millis(1);
+const PAUSE_PER_WATCHER: Duration = Duration::from_millis(1);
 
 impl ResultsService {
     pub(crate) fn new(core: Arc<Core>) -> Self {
         Self {
             core,
-            newest: Arc::new(ResponseCache::with_capacity(CACHED_SNAPSHOTS)),
+            cache: Arc::new(ResponseCache::with_capacity(CACHED_SNAPSHOTS)),
         }
     }
 
@@ -65,13 +65,13 @@ impl ResultsService {
         (detail, visibility, contest): SnapshotKey,
         linearizable: bool,
     ) -> Result<SharedAnswer, ReadError> {
-        let compute = self.core.read_for_caller(move |core, view| {
+        let compute = self.core.read_public(move |core, view| {
             let snapshot = snapshot::read(core, &view.of_contest(contest), detail, visibility)?;
             Ok((snapshot.tree_size, Bytes::from(snapshot.encode_to_vec())))
         });
         let size = self.core.applied_size().get();
         let key = (detail, visibility, contest);
-        let common = self.newest.get(key, size, Duration::ZERO, compute).await?;
+        let common = self.cache.get(key, size, Duration::ZERO, compute).await?;
         Ok(SharedAnswer {
             common: Bytes::clone(&common),
             per_caller: ResultsSnapshot {
@@ -94,7 +94,7 @@ fn snapshot_key(
 }
 
 /// Lets a majority confirm that this node's state is current, unless the caller asked for local data.
-pub(super) async fn confirm(core: &Arc<Core>, local: bool) -> Result<(), Status> {
+pub(super) async fn confirm_state(core: &Arc<Core>, local: bool) -> Result<(), Status> {
     if local {
         return Ok(());
     }
@@ -156,10 +156,10 @@ impl ResultsService {
             contest,
             all_contests,
         } = request.into_inner();
-        status::one_or_all(&contest, all_contests)?;
+        status::check_contest_choice(&contest, all_contests)?;
         let contest = contest::choose(&self.core, &contest)?.filter(|_| !all_contests);
         let key = snapshot_key(&access, units, unreleased, contest)?;
-        confirm(&self.core, local).await?;
+        confirm_state(&self.core, local).await?;
         let snapshot = self.snapshot(key, !local).await?;
         Ok(Response::new(snapshot))
     }
@@ -175,14 +175,14 @@ impl ResultsService {
         } = request.into_inner();
         let wants_all = contest.is_empty();
         let contest = contest::choose(&self.core, &contest)?;
-        confirm(&self.core, local).await?;
-        let limit = match usize::try_from(units).unwrap_or(MAX_OPEN_UNITS) {
-            0 => OPEN_UNITS,
-            requested => requested.min(MAX_OPEN_UNITS),
+        confirm_state(&self.core, local).await?;
+        let limit = match usize::try_from(units).unwrap_or(MAX_UNITS) {
+            0 => DEFAULT_UNITS,
+            requested => requested.min(MAX_UNITS),
         };
         let mut outlook = self
             .core
-            .read_for_caller(move |_, view| {
+            .read_public(move |_, view| {
                 let (contest_view, visibility) = (view.of_contest(contest), Shown::Everything);
                 let mut outlook =
                     outlook::read(&contest_view, visibility, QuestionFilter::All, limit)?;
@@ -228,10 +228,10 @@ async fn watch(
 ) {
     let core = &service.core;
     let mut applied = core.replica.applied_watch();
-    let mut sent = None;
+    let mut sent_size = None;
     loop {
         let size = applied.borrow_and_update().tree_size;
-        if sent != Some(size) {
+        if sent_size != Some(size) {
             let snapshot = service.snapshot(key, false).await.map_err(Status::from);
             let allowed = access.check_again(core, key.1).map_err(Status::from);
             let snapshot = allowed.and(snapshot);
@@ -239,14 +239,14 @@ async fn watch(
             if sender.send(snapshot).await.is_err() || failed {
                 return;
             }
-            sent = Some(size);
+            sent_size = Some(size);
         }
-        let paced = async {
-            tokio::time::sleep(pace(core.admission.watcher_count())).await;
+        let next_change = async {
+            tokio::time::sleep(snapshot_pause(core.admission.watcher_count())).await;
             applied.changed().await.is_ok()
         };
         tokio::select! {
-            is_running = paced => if !is_running { return },
+            is_running = next_change => if !is_running { return },
             () = sender.closed() => return,
             () = core.draining.cancelled() => return,
         }
@@ -254,9 +254,9 @@ async fn watch(
 }
 
 /// The pause between two snapshots for one of this many clients.
-fn pace(watchers: usize) -> Duration {
+fn snapshot_pause(watchers: usize) -> Duration {
     let watchers = u32::try_from(watchers).unwrap_or(u32::MAX);
-    PACE.max(PACE_PER_WATCHER.saturating_mul(watchers))
+    MIN_GAP.max(PAUSE_PER_WATCHER.saturating_mul(watchers))
 }
 
 #[cfg(test)]
@@ -265,8 +265,8 @@ mod tests {
 
     #[test]
     fn few_follow_closely_and_many_get_a_thousand_snapshots_a_second_together() {
-        assert_eq!(pace(1), PACE);
-        assert_eq!(pace(100), PACE);
-        assert_eq!(pace(1_500), Duration::from_millis(1_500));
+        assert_eq!(snapshot_pause(1), MIN_GAP);
+        assert_eq!(snapshot_pause(100), MIN_GAP);
+        assert_eq!(snapshot_pause(1_500), Duration::from_millis(1_500));
     }
 }

@@ -44,9 +44,9 @@ impl Encoder for SharedEncoder {
     type Item = SharedAnswer;
     type Error = Status;
 
-    fn encode(&mut self, answer: SharedAnswer, into: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        into.put(answer.common);
-        let written = answer.per_caller.encode(into);
+    fn encode(&mut self, answer: SharedAnswer, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
+        buffer.put(answer.common);
+        let written = answer.per_caller.encode(buffer);
         written.map_err(|error| Status::internal(error.to_string()))
     }
 }

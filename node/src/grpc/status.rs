@@ -55,17 +55,17 @@ pub(crate) fn not_initialized() -> Status {
 }
 
 /// A field of a request has an invalid value.
-pub(crate) fn invalid(what: &str) -> Status {
-    Status::invalid_argument(what)
+pub(crate) fn invalid(message: &str) -> Status {
+    Status::invalid_argument(message)
 }
 
 /// Reads a hash in a request.
-pub(crate) fn hash(bytes: &[u8]) -> Result<merkle::Hash, Status> {
+pub(crate) fn parse_hash(bytes: &[u8]) -> Result<merkle::Hash, Status> {
     merkle::Hash::from_slice(bytes).ok_or_else(|| invalid("a hash has 32 bytes"))
 }
 
 /// Refuses a request that names one contest and asks for all.
-pub(crate) fn one_or_all(contest: &str, all_contests: bool) -> Result<(), Status> {
+pub(crate) fn check_contest_choice(contest: &str, all_contests: bool) -> Result<(), Status> {
     if all_contests && !contest.is_empty() {
         return Err(invalid("set `contest` or `all_contests`, not both"));
     }
@@ -169,8 +169,8 @@ pub(crate) fn with_leader(mut status: Status, leader: Option<&str>) -> Status {
     status
 }
 
-fn with_pushback(mut status: Status, after: Duration) -> Status {
-    let milliseconds = u64::try_from(after.as_millis()).unwrap_or(u64::MAX);
+fn with_pushback(mut status: Status, delay: Duration) -> Status {
+    let milliseconds = u64::try_from(delay.as_millis()).unwrap_or(u64::MAX);
     status.metadata_mut().insert(PUSHBACK, milliseconds.into());
     status
 }

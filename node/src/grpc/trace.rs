@@ -6,7 +6,7 @@ use proto::v1::{GetUnitRequest, UnitTrace};
 use tonic::{Request, Response, Status};
 
 use super::Service;
-use super::results::confirm;
+use super::results::confirm_state;
 use crate::figures::{contest, trace};
 use crate::front::access::Access;
 use crate::grpc::status;
@@ -26,7 +26,7 @@ impl Trace for Service {
         let id = UnitId::parse(&unit)
             .map_err(|_| status::invalid("a unit's id has letters, digits, `.`, `_` and `-`"))?;
         access.check_unit(&id)?;
-        confirm(&self.core, local).await?;
+        confirm_state(&self.core, local).await?;
         let contest = contest::choose_if_named(&self.core, &contest)?;
         let mut trace = trace::read(&self.core, id, contest, access.reach().clone())
             .await?

@@ -26,7 +26,7 @@ impl Transparency for Service {
     ) -> Result<Response<GetCheckpointResponse>, Status> {
         let (size, root) = self
             .core
-            .read_for_caller(|_, view| Ok((view.tree_size()?, view.root()?)))
+            .read_public(|_, view| Ok((view.tree_size()?, view.root()?)))
             .await?;
         let newest = self.core.disk.checkpoints.newest();
         Ok(Response::new(GetCheckpointResponse {
@@ -48,7 +48,7 @@ impl Transparency for Service {
         } else {
             limit.min(MAX_ENTRIES)
         };
-        let response = self.core.read_for_caller(move |_, view| {
+        let response = self.core.read_public(move |_, view| {
             let tree_size = view.tree_size()?.get();
             let (mut entries, mut bytes) = (Vec::new(), 0_usize);
             for index in from..from.saturating_add(limit).min(tree_size) {
@@ -75,11 +75,11 @@ impl Transparency for Service {
         request: Request<GetInclusionProofRequest>,
     ) -> Result<Response<ProofResponse>, Status> {
         let GetInclusionProofRequest { index, size } = request.into_inner();
-        let proof = self.core.read_for_caller(move |_, view| {
+        let proof = self.core.read_public(move |_, view| {
             let proof = view.inclusion(LeafIndex::new(index), TreeSize::new(size));
             in_tree(proof.map(|proof| proof.hashes))
         });
-        answer(proof.await?)
+        proof_response(proof.await?)
     }
 
     async fn get_consistency_proof(
@@ -87,15 +87,15 @@ impl Transparency for Service {
         request: Request<GetConsistencyProofRequest>,
     ) -> Result<Response<ProofResponse>, Status> {
         let GetConsistencyProofRequest { from, to } = request.into_inner();
-        let proof = self.core.read_for_caller(move |_, view| {
+        let proof = self.core.read_public(move |_, view| {
             let proof = view.consistency(TreeSize::new(from), TreeSize::new(to));
             in_tree(proof.map(|proof| proof.hashes))
         });
-        answer(proof.await?)
+        proof_response(proof.await?)
     }
 }
 
-fn answer(proof: Option<Vec<merkle::Hash>>) -> Result<Response<ProofResponse>, Status> {
+fn proof_response(proof: Option<Vec<merkle::Hash>>) -> Result<Response<ProofResponse>, Status> {
     let hashes =
         proof.ok_or_else(|| status::invalid("this node's tree has no such size or leaf"))?;
     let hashes = hashes

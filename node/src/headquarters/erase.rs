@@ -33,13 +33,13 @@ use super::work::{RemainingWork, read, wait_for_check};
 use crate::Core;
 
 /// The interval between two checks.
-const PERIOD: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// How long consensus may take to make a snapshot, and to cut off the log.
-const TIMEOUT: Duration = Duration::from_secs(5);
+const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The pause between two looks at the snapshots' folders.
-const PAUSE: Duration = Duration::from_millis(50);
+const POLL_PAUSE: Duration = Duration::from_millis(50);
 
 /// Why the data is not erased yet. The node tries again.
 #[derive(Debug, thiserror::Error)]
@@ -63,26 +63,26 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
     loop {
         let remaining = erase_if_ordered(&core).await;
-        wait_for_check(&mut applied, PERIOD, remaining).await;
+        wait_for_check(&mut applied, CHECK_INTERVAL, remaining).await;
     }
 }
 
 async fn erase_if_ordered(core: &Arc<Core>) -> RemainingWork {
     let Ok(Some(forgotten)) = read(core, |work| work.forgotten()).await else {
-        return RemainingWork::Nothing;
+        return RemainingWork::Done;
     };
     let state = core.replica.state().database();
     if is_erased(&state, forgotten.times) {
-        return RemainingWork::Nothing;
+        return RemainingWork::Done;
     }
     match erase(core, &state, forgotten.times).await {
         Ok(()) => {
             tracing::info!("erased data of headquarters has been removed from this disk");
-            RemainingWork::Nothing
+            RemainingWork::Done
         }
         Err(error) => {
             tracing::debug!(%error, "erased data has not been removed from this disk yet");
-            RemainingWork::Something
+            RemainingWork::Pending
         }
     }
 }
@@ -101,12 +101,12 @@ pub(crate) fn last_erasure<T: Tables>(
     }))
 }
 
-fn is_erased(state: &StateDb, times: u64) -> bool {
+fn is_erased(state: &StateDb, count: u64) -> bool {
     let mark = state.erased();
-    mark.is_ok_and(|mark| mark.is_some_and(|mark| mark == times.to_string().as_bytes()))
+    mark.is_ok_and(|mark| mark.is_some_and(|mark| mark == count.to_string().as_bytes()))
 }
 
-async fn erase(core: &Arc<Core>, state: &Arc<StateDb>, times: u64) -> Result<(), EraseError> {
+async fn erase(core: &Arc<Core>, state: &Arc<StateDb>, count: u64) -> Result<(), EraseError> {
     // The deletions must be in the database before it is rewritten.
     let (rows, database) = (Arc::clone(core.replica.state()), Arc::clone(state));
     run_rewrite(move || rows.write().and_then(|()| database.rewrite())).await?;
@@ -121,18 +121,18 @@ async fn erase(core: &Arc<Core>, state: &Arc<StateDb>, times: u64) -> Result<(),
         .filter_map(|image| Some(*b64::decode_hash(&image.hash)?.as_bytes()));
     let to_keep: BTreeSet<[u8; 32]> = to_keep.collect();
     let (core, state) = (Arc::clone(core), Arc::clone(state));
-    on_disk(move || {
+    run_disk_io(move || {
         core.disk.directory.delete_states_set_aside()?;
         core.metrics.states_set_aside.set(0);
         core.disk.images.retain(&to_keep)?;
-        state.set_erased(times.to_string().as_bytes())
+        state.set_erased(count.to_string().as_bytes())
     })
     .await
 }
 
 /// Makes a snapshot of the rewritten state, and cuts off the log up to it.
 async fn cut_log(core: &Arc<Core>) -> Result<(), EraseError> {
-    let old = snapshots(core).await?;
+    let old_snapshots = snapshots(core).await?;
     let last_applied = core.replica.status().applied.unwrap_or_default();
     core.replica.snapshot().await?;
     wait_for_status(core, |status| status.snapshot >= Some(last_applied))
@@ -152,12 +152,12 @@ async fn cut_log(core: &Arc<Core>) -> Result<(), EraseError> {
     // The status does not show a new snapshot that ends at the same entry as the old one, so it may still be in the
     // making. And a snapshot that is being sent to another node is kept until the transfer ends.
     let replaced = async {
-        while !snapshots(core).await?.is_disjoint(&old) {
-            sleep(PAUSE).await;
+        while !snapshots(core).await?.is_disjoint(&old_snapshots) {
+            sleep(POLL_PAUSE).await;
         }
         Ok(())
     };
-    let replaced = timeout(TIMEOUT, replaced).await;
+    let replaced = timeout(SNAPSHOT_TIMEOUT, replaced).await;
     replaced.unwrap_or(Err(EraseError::StillRead))
 }
 
@@ -166,7 +166,7 @@ async fn wait_for_status(
     core: &Core,
     condition: impl Fn(&ReplicaStatus) -> bool + Send,
 ) -> Option<()> {
-    timeout(TIMEOUT, core.replica.wait_for_status(condition))
+    timeout(SNAPSHOT_TIMEOUT, core.replica.wait_for_status(condition))
         .await
         .ok()
 }
@@ -174,22 +174,22 @@ async fn wait_for_status(
 /// The folders of the snapshots on this disk.
 async fn snapshots(core: &Arc<Core>) -> Result<BTreeSet<PathBuf>, EraseError> {
     let core = Arc::clone(core);
-    on_disk(move || core.disk.directory.list_snapshots()).await
+    run_disk_io(move || core.disk.directory.list_snapshots()).await
 }
 
 async fn run_rewrite(
     work: impl FnOnce() -> Result<bool, store::Error> + Send + 'static,
 ) -> Result<(), EraseError> {
-    if on_disk(work).await? {
+    if run_disk_io(work).await? {
         Ok(())
     } else {
         Err(EraseError::StillRead)
     }
 }
 
-async fn on_disk<T: Send + 'static>(
+async fn run_disk_io<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, store::Error> + Send + 'static,
 ) -> Result<T, EraseError> {
-    let done = crate::process::blocking::run(work).await;
-    Ok(done.map_err(|_interrupted| EraseError::Interrupted)??)
+    let result = crate::process::blocking::run(work).await;
+    Ok(result.map_err(|_interrupted| EraseError::Interrupted)??)
 }

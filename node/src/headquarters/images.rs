@@ -69,8 +69,8 @@ pub(crate) async fn append_part(
     offset: u64,
     part: Bytes,
 ) -> Result<UploadState, ImageError> {
-    let name = b64::encode_hash(&hash);
-    let announced = read(core, move |work| work.image(&name)).await?;
+    let encoded_hash = b64::encode_hash(&hash);
+    let announced = read(core, move |work| work.image(&encoded_hash)).await?;
     let announced = announced.ok_or(ImageError::Unknown)?;
     if announced.stored {
         return Ok(UploadState::Stored);
@@ -78,7 +78,7 @@ pub(crate) async fn append_part(
     check_space(core)?;
     let append =
         move |images: &HashedFiles| images.append(hash.as_bytes(), announced.bytes, offset, &part);
-    match on_disk(core, append).await? {
+    match run_disk_io(core, append).await? {
         ArrivedBytes::Part(received) => Ok(UploadState::Part(received)),
         ArrivedBytes::Wrong => Ok(UploadState::Wrong),
         ArrivedBytes::Whole => {
@@ -89,7 +89,7 @@ pub(crate) async fn append_part(
 }
 
 /// Reads or writes an image on a thread that may block. The only effect of a disk error is that the image is missing.
-async fn on_disk<T: Send + 'static>(
+async fn run_disk_io<T: Send + 'static>(
     core: &Arc<Core>,
     work: impl FnOnce(&HashedFiles) -> Result<T, store::Error> + Send + 'static,
 ) -> Result<T, ImageError> {
@@ -99,7 +99,7 @@ async fn on_disk<T: Send + 'static>(
         .run(move || work(&task_core.disk.images))
         .await
     {
-        Ok(Ok(done)) => Ok(done),
+        Ok(Ok(value)) => Ok(value),
         Ok(Err(error)) => {
             core.metrics.images_refused.increment(ImageRefusal::Disk);
             tracing::warn!(
@@ -123,7 +123,9 @@ fn check_space(core: &Core) -> Result<(), ImageError> {
 
 /// Copies a complete image to a majority of the nodes, and then records that it is stored.
 async fn replicate(core: &Arc<Core>, hash: Hash) -> Result<(), ImageError> {
-    let bytes = image(core, hash).await?.ok_or(ImageError::NotWritten)?;
+    let bytes = read_local(core, hash)
+        .await?
+        .ok_or(ImageError::NotWritten)?;
     let voters = core
         .replica
         .read_status(|status| status.members.voters.clone());
@@ -165,8 +167,8 @@ fn unavailable(what: &str) -> ImageError {
 }
 
 /// The bytes of an image, if this disk has them.
-pub(crate) async fn image(core: &Arc<Core>, hash: Hash) -> Result<Option<Bytes>, ImageError> {
-    let bytes = on_disk(core, move |images| images.read(hash.as_bytes())).await?;
+pub(crate) async fn read_local(core: &Arc<Core>, hash: Hash) -> Result<Option<Bytes>, ImageError> {
+    let bytes = run_disk_io(core, move |images| images.read(hash.as_bytes())).await?;
     Ok(bytes.map(Bytes::from))
 }
 
@@ -177,23 +179,23 @@ pub(crate) async fn store(core: &Arc<Core>, hash: Hash, bytes: Bytes) -> Result<
         let name = b64::encode_hash(&hash);
         read(core, move |work| work.image(&name))
     };
-    let mut known = announced().await?;
-    if known.is_none() {
+    let mut entry = announced().await?;
+    if entry.is_none() {
         // The other node may have applied more of the log than this one.
         let _ = barrier::wait(core).await;
-        known = announced().await?;
+        entry = announced().await?;
     }
-    let known = known.ok_or(ImageError::Unknown)?;
-    if u64::try_from(bytes.len()) != Ok(known.bytes) {
+    let entry = entry.ok_or(ImageError::Unknown)?;
+    if u64::try_from(bytes.len()) != Ok(entry.bytes) {
         return Err(ImageError::OtherSize);
     }
     check_space(core)?;
-    on_disk(core, move |images| images.put(hash.as_bytes(), &bytes)).await
+    run_disk_io(core, move |images| images.put(hash.as_bytes(), &bytes)).await
 }
 
 /// The bytes of an image, from this disk or from another node.
 pub(crate) async fn find(core: &Arc<Core>, hash: Hash) -> Result<Option<Bytes>, ImageError> {
-    if let Some(bytes) = image(core, hash).await? {
+    if let Some(bytes) = read_local(core, hash).await? {
         return Ok(Some(bytes));
     }
     for (peer, _) in core.other_members() {
@@ -212,33 +214,33 @@ pub(crate) async fn find(core: &Arc<Core>, hash: Hash) -> Result<Option<Bytes>, 
 
 /// Fetches images that this disk lacks, because the node is new or was stopped when they arrived.
 pub(crate) async fn run(core: Arc<Core>) {
-    let mut present = BTreeSet::new();
+    let mut local_hashes = BTreeSet::new();
     let mut applied = core.replica.applied_watch();
     loop {
-        let remaining = fetch_missing(&core, &mut present).await;
+        let remaining = fetch_missing(&core, &mut local_hashes).await;
         wait_for_check(&mut applied, PERIOD, remaining).await;
     }
 }
 
-async fn fetch_missing(core: &Arc<Core>, present: &mut BTreeSet<String>) -> RemainingWork {
+async fn fetch_missing(core: &Arc<Core>, local_hashes: &mut BTreeSet<String>) -> RemainingWork {
     if !core.admission.has_image_space() {
-        return RemainingWork::Something;
+        return RemainingWork::Pending;
     }
     let Ok(images) = read(core, |work| work.images()).await else {
-        return RemainingWork::Something;
+        return RemainingWork::Pending;
     };
-    let mut remaining = RemainingWork::Nothing;
+    let mut remaining = RemainingWork::Done;
     let stored = images.into_iter().filter(|image| image.stored);
     for KnownImage { hash: name, .. } in stored {
-        let Some(hash) = b64::decode_hash(&name).filter(|_| !present.contains(&name)) else {
+        let Some(hash) = b64::decode_hash(&name).filter(|_| !local_hashes.contains(&name)) else {
             continue;
         };
         if core.disk.images.has(hash.as_bytes())
             || find(core, hash).await.is_ok_and(|found| found.is_some())
         {
-            present.insert(name);
+            local_hashes.insert(name);
         } else {
-            remaining = RemainingWork::Something;
+            remaining = RemainingWork::Pending;
         }
     }
     remaining

@@ -83,7 +83,7 @@ impl Challenges {
     }
 
     /// The key that a signed-in person adds, if its challenge is valid.
-    pub(crate) fn added(&self, added: &AddedKey, now: Instant) -> Option<SecurityKey> {
+    pub(crate) fn accept_key(&self, added: &AddedKey, now: Instant) -> Option<SecurityKey> {
         let (key, challenge) = SecurityKey::added(added)?;
         self.redeem(&challenge, now).then_some(key)
     }
@@ -141,9 +141,9 @@ mod tests {
         for _ in 0..2_000 {
             challenges.new_challenge(now).unwrap();
         }
-        assert!(challenges.added(&token.add(&first), now).is_some());
+        assert!(challenges.accept_key(&token.add(&first), now).is_some());
         let last = challenges.new_challenge(now).unwrap();
-        assert!(challenges.added(&token.add(&last), now).is_some());
+        assert!(challenges.accept_key(&token.add(&last), now).is_some());
     }
 
     #[test]
@@ -152,15 +152,15 @@ mod tests {
         let (challenges, now) = (Challenges::default(), Instant::now());
         let challenge = challenges.new_challenge(now).unwrap();
         let added = token.add(&challenge);
-        let credential = challenges.added(&added, now).unwrap();
+        let credential = challenges.accept_key(&added, now).unwrap();
         assert_eq!(credential.site, "report.example");
-        assert_eq!(challenges.added(&added, now), None, "answered twice");
+        assert_eq!(challenges.accept_key(&added, now), None, "answered twice");
         let late = challenges.new_challenge(now).unwrap();
         let after = now + LIFETIME;
-        assert_eq!(challenges.added(&token.add(&late), after), None);
+        assert_eq!(challenges.accept_key(&token.add(&late), after), None);
         for length in [0, 32, 56] {
             let strange = token.add(&b64::encode(vec![1; length]));
-            assert_eq!(challenges.added(&strange, now), None, "nobody drew it");
+            assert_eq!(challenges.accept_key(&strange, now), None, "nobody drew it");
         }
 
         // A signature of other bytes is not valid.

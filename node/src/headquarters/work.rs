@@ -32,11 +32,11 @@ pub(crate) fn submit<'a>(
     command: &'a Command,
 ) -> BoxFuture<'a, Result<Answer, RecordError>> {
     Box::pin(async move {
-        if refusal(core, command).await?.is_some() {
+        if find_refusal(core, command).await?.is_some() {
             // This node may not have applied a card, a session or a key that the other nodes already have.
             let result = barrier::wait(core).await;
             result.map_err(|error| unavailable(core, error.to_string()))?;
-            if let Some(refusal) = refusal(core, command).await? {
+            if let Some(refusal) = find_refusal(core, command).await? {
                 return Ok(Answer::Refused(refusal));
             }
         }
@@ -44,11 +44,11 @@ pub(crate) fn submit<'a>(
     })
 }
 
-async fn refusal(core: &Arc<Core>, command: &Command) -> Result<Option<Refusal>, RecordError> {
+async fn find_refusal(core: &Arc<Core>, command: &Command) -> Result<Option<Refusal>, RecordError> {
     let command = serde_json::to_vec(command).unwrap_or_default();
-    let clock = core.now().get();
+    let now = core.now().get();
     let check = core.read_tables(ReadFor::Chair, move |_, tables| {
-        headquarters::refusal(tables, clock, &command)
+        headquarters::refusal(tables, now, &command)
     });
     let result = check.await;
     result.map_err(|error| RecordError::Stopped(error.to_string()))
@@ -63,7 +63,7 @@ pub(crate) fn record<'a>(
     Box::pin(async move {
         check_open(core)?;
         let local = || propose(core, command.clone());
-        let remote = |peer| core.peers.work(peer, command.clone());
+        let remote = |peer| core.peers.forward_work(peer, command.clone());
         on_leader(core, local, remote).await
     })
 }
@@ -83,8 +83,8 @@ pub(crate) async fn propose(core: &Arc<Core>, command: Bytes) -> Result<Answer, 
 async fn check_support(core: &Arc<Core>) -> Result<(), String> {
     let unsupported: Vec<String> = {
         let observed = core.observed();
-        let others = core.other_members().into_iter();
-        let unsupported = others.filter(|(peer, _)| !observed.supports_work(*peer));
+        let peers = core.other_members().into_iter();
+        let unsupported = peers.filter(|(peer, _)| !observed.supports_work(*peer));
         unsupported.map(|(_, node)| node.name).collect()
     };
     if unsupported.is_empty() {
@@ -103,8 +103,8 @@ async fn check_support(core: &Arc<Core>) -> Result<(), String> {
 /// Whether a check of headquarters' work has left something to do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum RemainingWork {
-    Something,
-    Nothing,
+    Pending,
+    Done,
 }
 
 /// Waits until the next check is due: after a pause, and if nothing is left to do, also until new entries were applied.
@@ -114,7 +114,7 @@ pub(super) async fn wait_for_check(
     remaining: RemainingWork,
 ) {
     sleep(pause).await;
-    if remaining == RemainingWork::Nothing {
+    if remaining == RemainingWork::Done {
         // This fails when consensus ends, and with it this node.
         let _ended = applied.changed().await;
     }
@@ -134,9 +134,9 @@ pub(crate) fn waiting_work<T: Tables>(core: &Core, tables: &T) -> Result<Waiting
     let mut queues = work.queues()?;
     let review = queues.iter_mut().find(|queue| queue.queue == Queue::Review);
     if let Some(review) = review.filter(|_| work.is_open().unwrap_or(false)) {
-        let units = View::new(tables).counts()?.held;
-        review.waiting = review.waiting.max(units.saturating_sub(review.held));
-        let unattended = units > 0 && review.held == 0;
+        let held_units = View::new(tables).counts()?.held;
+        review.waiting = review.waiting.max(held_units.saturating_sub(review.held));
+        let unattended = held_units > 0 && review.held == 0;
         let since = core.observed().record_reviews(unattended, core.uptime());
         let since = since.map(|since| since.as_secs());
         review.oldest_seconds = review.oldest_seconds.max(since);
@@ -161,13 +161,13 @@ fn mailbox_idle_since_recovery<T: Tables>(
     if view.manifests()?.len() < 2 || !work.awaits_mailbox()? {
         return Ok(None);
     }
-    let first = view.manifest_at(TreeSize::new(1))?;
+    let genesis = view.manifest_at(TreeSize::new(1))?;
     let active = core.manifests.at(&view, view.tree_size()?)?;
-    let (Some(first), Some(active)) = (first, active) else {
+    let (Some(genesis), Some(active)) = (genesis, active) else {
         return Ok(None);
     };
     let since = active.manifest.header.time.get();
-    let is_recovered = active.manifest.origin != first.origin;
+    let is_recovered = active.manifest.origin != genesis.origin;
     Ok(is_recovered.then(|| core.now_seconds().saturating_sub(since)))
 }
 

@@ -46,8 +46,8 @@ pub(crate) async fn findings(
     let malformed = || Problem::invalid("this is not a signed note with findings");
     let note = SignedNote::parse(&body).ok().ok_or_else(malformed)?;
     let findings: Findings = parse_signed_text(note.text()).ok_or_else(malformed)?;
-    let signed = core.read_for_caller(move |_, view| administrators::have_signed(view, &note));
-    if !signed.await? {
+    let is_admin = core.read_public(move |_, view| administrators::have_signed(view, &note));
+    if !is_admin.await? {
         let message = "the key is not that of an administrator of this election";
         return Err(Problem::new(StatusCode::FORBIDDEN, message));
     }
@@ -63,7 +63,7 @@ pub(crate) async fn findings(
 }
 
 async fn node_checklist(core: &Arc<Core>, waiting: &WaitingCache) -> Result<Readiness, Problem> {
-    let people = waiting.headcount(core).await?;
+    let headcount = waiting.headcount(core).await?;
     let (canary, has_safeguards) = core
         .read_tables(ReadFor::Chair, |core, tables| {
             let view = View::new(tables);
@@ -86,6 +86,6 @@ async fn node_checklist(core: &Arc<Core>, waiting: &WaitingCache) -> Result<Read
     };
     Ok(Readiness {
         lacks_safeguards: !has_safeguards,
-        ..Readiness::of_node(&cluster, (*people).clone())
+        ..Readiness::of_node(&cluster, (*headcount).clone())
     })
 }

@@ -31,7 +31,7 @@ use crate::front::access::Access;
 use crate::front::problem::Problem;
 
 /// The pause between two events for one page. Together with [`MAX_AGE`], no page is two seconds behind.
-const PACE: Duration = Duration::from_millis(1_250);
+const MIN_GAP: Duration = Duration::from_millis(1_250);
 
 /// The largest age of an event that was made for another page.
 const MAX_AGE: Duration = Duration::from_millis(500);
@@ -83,16 +83,16 @@ pub(super) async fn page(
 }
 
 fn stream(core: Arc<Core>, cache: Arc<EventCache>, topic: Topic, headers: &HeaderMap) -> Response {
-    let last = headers.get("last-event-id");
-    let last = last.and_then(|id| note::parse_decimal(id.to_str().ok()?));
+    let last_id = headers.get("last-event-id");
+    let last_id = last_id.and_then(|id| note::parse_decimal(id.to_str().ok()?));
     let subscriber = Subscriber {
         applied: core.replica.applied_watch(),
         topic,
         core,
         cache,
-        last_sent: last,
+        last_sent: last_id,
         is_confirmed: false,
-        next: Instant::now(),
+        send_at: Instant::now(),
     };
     let events = futures::stream::unfold(subscriber, Subscriber::next);
     let headers = [
@@ -115,7 +115,7 @@ struct Subscriber {
     /// Whether this node is known not to lag. If it then has fewer leaves than the client, it has another log.
     is_confirmed: bool,
     /// The earliest time for the next event.
-    next: Instant,
+    send_at: Instant,
 }
 
 impl Subscriber {
@@ -136,22 +136,23 @@ impl Subscriber {
         let wait_start = Instant::now();
         loop {
             let size = self.applied.borrow_and_update().tree_size;
-            let is_shorter = self.last_sent > Some(size);
-            if is_shorter && !self.is_confirmed {
+            let is_behind = self.last_sent > Some(size);
+            if is_behind && !self.is_confirmed {
                 self.is_confirmed = barrier::wait(&self.core).await.is_ok();
                 if self.is_confirmed {
                     continue;
                 }
             } else if self.last_sent != Some(size) {
-                sleep_until(self.next).await;
+                sleep_until(self.send_at).await;
                 let event = self
                     .cache
                     .event(&self.core, self.topic.clone())
                     .await
                     .ok()?;
                 // The newest event may be a moment old, and no newer than the client's last one.
-                let is_new = is_shorter || self.last_sent < Some(event.size);
-                self.next = Instant::now().checked_add(if is_new { PACE } else { MAX_AGE })?;
+                let is_new = is_behind || self.last_sent < Some(event.size);
+                self.send_at =
+                    Instant::now().checked_add(if is_new { MIN_GAP } else { MAX_AGE })?;
                 if is_new {
                     self.last_sent = Some(event.size);
                     return Some(event.text.clone());
@@ -161,7 +162,7 @@ impl Subscriber {
             let remaining = ALIVE_INTERVAL.saturating_sub(wait_start.elapsed());
             tokio::select! {
                 changed = self.applied.changed() => changed.ok()?,
-                () = sleep(remaining) => return Some(alive(&self.core)),
+                () = sleep(remaining) => return Some(alive_event(&self.core)),
             }
         }
     }
@@ -175,7 +176,7 @@ impl EventCache {
             Topic::Page(_, contest) => (None, contest),
         };
         let compute = async {
-            let read = core.read_for_caller(move |core, view| {
+            let read = core.read_public(move |core, view| {
                 let view = &view.of_contest(key.1);
                 let json = match topic {
                     Topic::Results(visibility, ..) => {
@@ -195,7 +196,7 @@ impl EventCache {
 }
 
 /// An event with the time since a leader confirmed the figures.
-fn alive(core: &Core) -> Bytes {
+fn alive_event(core: &Core) -> Bytes {
     let age_ms = snapshot::confirmed_ms_ago(core);
     format!("event: alive\ndata: {{\"leader_heard_ms_ago\":{age_ms}}}\n\n").into()
 }

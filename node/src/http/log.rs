@@ -44,20 +44,20 @@ pub(super) async fn entries(
 
 async fn tile_response(core: Arc<Core>, path: &str) -> Result<Response, Problem> {
     let kind = TileKind::parse(path)?;
-    let (published, bytes) = core
-        .read_for_caller(move |core, view| {
-            let published = core.disk.checkpoints.newest_size_within(view.tree_size()?);
-            let bytes = if kind.fits(published) {
+    let (published_size, bytes) = core
+        .read_public(move |core, view| {
+            let published_size = core.disk.checkpoints.newest_size_within(view.tree_size()?);
+            let bytes = if kind.fits(published_size) {
                 kind.bytes(view)?
             } else {
                 None
             };
-            Ok((published, bytes))
+            Ok((published_size, bytes))
         })
         .await?;
     bytes.map(answer::fixed_bytes).ok_or_else(|| {
         Problem::not_found(format!(
-            "the log published on this node has {published} leaves and no such tile"
+            "the log published on this node has {published_size} leaves and no such tile"
         ))
     })
 }
@@ -112,7 +112,7 @@ pub(super) async fn consistency(
     State(core): State<Arc<Core>>,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
-    let (from, to) = sizes(&query)?;
+    let (from, to) = parse_sizes(&query)?;
     let applied = core.applied_size();
     let checkpoint = match to {
         Some(to) if to > applied => Ok(None),
@@ -128,7 +128,7 @@ pub(super) async fn consistency(
         })?;
     let to = checkpoint.checkpoint().size;
     let proof = core
-        .read_for_caller(move |_, view| receipts::consistency(view, from, to))
+        .read_public(move |_, view| receipts::consistency(view, from, to))
         .await?;
     let proof = proof
         .ok_or_else(|| Problem::invalid(format!("`from` is {from}, which is beyond `to`, {to}")))?;
@@ -141,7 +141,7 @@ pub(super) async fn consistency(
 }
 
 /// The sizes in a query.
-fn sizes(query: &BTreeMap<String, String>) -> Result<(TreeSize, Option<TreeSize>), Problem> {
+fn parse_sizes(query: &BTreeMap<String, String>) -> Result<(TreeSize, Option<TreeSize>), Problem> {
     let size = |name: &str| {
         let value = query.get(name).map(|text| {
             note::parse_decimal(text)

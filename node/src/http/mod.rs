@@ -50,10 +50,10 @@ const OPENAPI: &str = include_str!("../../../client/web/openapi.json");
 
 /// The parts that handlers share. Each handler names the ones that it needs, as `State<Arc<Part>>`.
 #[derive(Debug, Clone)]
-pub(crate) struct Shared {
+pub(crate) struct AppState {
     core: Arc<Core>,
     exports: Arc<ExportCache>,
-    cache: Arc<ResultsCache>,
+    results: Arc<ResultsCache>,
     events: Arc<EventCache>,
     page: Arc<PageCache>,
     papers: Arc<PaperCache>,
@@ -64,7 +64,7 @@ pub(crate) struct Shared {
     certificate: Arc<TlsIdentity>,
 }
 
-impl Shared {
+impl AppState {
     pub(crate) fn new(
         core: &Arc<Core>,
         exports: &Arc<ExportCache>,
@@ -74,7 +74,7 @@ impl Shared {
         Self {
             core: Arc::clone(core),
             exports: Arc::clone(exports),
-            cache: Arc::default(),
+            results: Arc::default(),
             events: Arc::default(),
             page: Arc::new(PageCache::new(Arc::clone(&papers))),
             papers,
@@ -87,22 +87,22 @@ impl Shared {
     }
 }
 
-macro_rules! parts {
+macro_rules! impl_from_ref {
     ($($field:ident: $part:ty),*) => {$(
-        impl FromRef<Shared> for Arc<$part> {
-            fn from_ref(shared: &Shared) -> Self {
-                Self::clone(&shared.$field)
+        impl FromRef<AppState> for Arc<$part> {
+            fn from_ref(state: &AppState) -> Self {
+                Self::clone(&state.$field)
             }
         }
     )*};
 }
 
-parts!(core: Core, exports: ExportCache, cache: ResultsCache, events: EventCache, page: PageCache,
+impl_from_ref!(core: Core, exports: ExportCache, results: ResultsCache, events: EventCache, page: PageCache,
     papers: PaperCache, timeline: TimelineReader, waiting: WaitingCache, challenges: Challenges,
     findings: Mutex<SharedFindings>, certificate: TlsIdentity);
 
 /// The pages and health checks, which are not for programs.
-fn pages() -> Vec<(&'static str, Policy, MethodRouter<Shared>)> {
+fn pages() -> Vec<(&'static str, Policy, MethodRouter<AppState>)> {
     vec![
         ("/", PAGE.no_figures(), get(pages::page)),
         ("/report", PAGE.no_figures(), get(pages::page)),
@@ -123,14 +123,14 @@ fn pages() -> Vec<(&'static str, Policy, MethodRouter<Shared>)> {
 }
 
 /// All routes, with the admission rules for each.
-pub(crate) fn router(shared: &Shared) -> (Router, Policies) {
+pub(crate) fn router(state: &AppState) -> (Router, Policies) {
     let (mut router, mut policies) = (Router::new(), Policies::new());
-    let described = routes::all().map(|route| (route.path, route.policy, route.handler));
-    for (path, policy, handler) in described.chain(pages()) {
+    let api_routes = routes::all().map(|route| (route.path, route.policy, route.handler));
+    for (path, policy, handler) in api_routes.chain(pages()) {
         router = router.route(path, handler);
         policies.insert(path, policy);
     }
-    (router.with_state(shared.clone()), policies)
+    (router.with_state(state.clone()), policies)
 }
 
 /// The response for an unknown path. Callers of gRPC get a gRPC error.

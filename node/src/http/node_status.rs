@@ -115,7 +115,7 @@ pub(super) async fn status(
             &core.api_addresses(),
         ),
         rehearsal_directories: if rehearsal {
-            directories(&core)
+            directory_hashes(&core)
         } else {
             Vec::new()
         },
@@ -125,7 +125,7 @@ pub(super) async fn status(
 }
 
 /// Identifies the members' data directories without publishing the incarnations by which peers recognise them.
-fn directories(core: &Core) -> Vec<String> {
+fn directory_hashes(core: &Core) -> Vec<String> {
     core.replica.read_status(|status| {
         let nodes = status.members.nodes.values();
         nodes

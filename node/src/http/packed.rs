@@ -28,12 +28,12 @@ impl CompressedJson {
         core: &Arc<Core>,
         read: impl FnOnce(&Core, &View<'_, FrozenTables<'_>>) -> Result<V, Fault> + Send + 'static,
     ) -> Result<(u64, Self), Problem> {
-        let reading = core.read_for_caller(move |core, view| {
+        let reading = core.read_public(move |core, view| {
             Ok((view.tree_size()?.get(), Self::json(&read(core, view)?)))
         });
-        let (size, packed) = reading.await?;
-        let packed = packed.map_err(|error| Problem::internal(error.to_string()))?;
-        Ok((size, packed))
+        let (size, json) = reading.await?;
+        let json = json.map_err(|error| Problem::internal(error.to_string()))?;
+        Ok((size, json))
     }
 
     fn json(value: &impl Serialize) -> io::Result<Self> {
@@ -75,13 +75,13 @@ mod tests {
 
     #[test]
     fn a_client_with_the_file_gets_no_body_and_others_get_an_encoding_they_accept() {
-        let packed = CompressedJson::json(&vec!["a"; 100]).unwrap();
+        let json = CompressedJson::json(&vec!["a"; 100]).unwrap();
         let with = |name, value: &str| {
             let mut headers = HeaderMap::new();
             headers.insert(name, value.parse().unwrap());
-            packed.answer(&headers)
+            json.answer(&headers)
         };
-        let tag = format!("\"{}\"", packed.tag.to_hex());
+        let tag = format!("\"{}\"", json.tag.to_hex());
         assert_eq!(with(header::IF_NONE_MATCH, &tag).status(), 304);
         assert_eq!(with(header::IF_NONE_MATCH, "\"other\"").status(), 200);
         for (accepted, encoding) in [

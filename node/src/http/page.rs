@@ -140,7 +140,7 @@ impl PageCache {
 }
 
 /// The parts that the handler of a document needs.
-type Parts = (
+type Extractors = (
     State<Arc<Core>>,
     State<Arc<PageCache>>,
     State<Arc<TimelineReader>>,
@@ -152,7 +152,7 @@ type Parts = (
 pub(super) async fn document(
     document: Document,
     contest: Option<ContestId>,
-    (State(core), State(cache), State(timeline), published, headers): Parts,
+    (State(core), State(cache), State(timeline), published, headers): Extractors,
 ) -> Result<Response, Problem> {
     let key = (document, contest);
     let compute = Arc::clone(&cache).compute(&core, &timeline, key);
@@ -179,7 +179,7 @@ pub(super) async fn precinct(
         }));
         Ok(Some(precinct))
     });
-    let found = reading.await?.map(|it| answer::json(&it));
-    let missing = || Problem::not_found(format!("the roster has no unit `{unit}`"));
-    Ok((published, found.ok_or_else(missing)).into_response())
+    let response = reading.await?.map(|it| answer::json(&it));
+    let not_found = || Problem::not_found(format!("the roster has no unit `{unit}`"));
+    Ok((published, response.ok_or_else(not_found)).into_response())
 }

@@ -16,15 +16,15 @@ use crate::front::answer::{IMMUTABLE, SHARED_CACHE, TaggedContent, accepts_encod
 use crate::front::networks;
 
 /// The page that is shown if the pages were not built.
-const NOT_BUILT: &str = "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>Tally</title>\n\
+const NOT_BUILT_PAGE: &str = "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>Tally</title>\n\
     <p>This node works, and its pages were not built. Run <code>./ops/pages</code> in the checkout, \
     then build the node again.</p>\n</html>\n";
 
 /// The script for an open page of another version, instead of its own script.
-const OTHER_VERSION: &str = include_str!("../../../client/web/pages/other-version.js");
+const OTHER_VERSION_SCRIPT: &str = include_str!("../../../client/web/pages/other-version.js");
 
 /// For pages that handle keys or verify receipts. A cache that served them could change them.
-const NEVER_SHARED: &str = "private, no-cache";
+const PRIVATE_CACHE: &str = "private, no-cache";
 
 /// The encodings for which a compressed file exists, the smallest first.
 const ENCODINGS: [(&str, &str); 2] = [("br", ".br"), ("gzip", ".gz")];
@@ -58,10 +58,10 @@ pub(super) async fn page(State(core): State<Arc<Core>>, uri: Uri, request: Heade
                 (header::CONTENT_TYPE, media_type(path)),
                 (header::CACHE_CONTROL, "no-store"),
             ];
-            return (headers, OTHER_VERSION).into_response();
+            return (headers, OTHER_VERSION_SCRIPT).into_response();
         }
         let message = if is_page(path) {
-            NOT_BUILT
+            NOT_BUILT_PAGE
         } else {
             "this part of a page does not exist\n"
         };
@@ -76,14 +76,14 @@ pub(super) async fn page(State(core): State<Arc<Core>>, uri: Uri, request: Heade
     let policy = HeaderValue::try_from(policy);
     let policy = policy.unwrap_or_else(|_| HeaderValue::from_static("default-src 'none'"));
     let policy = [(header::CONTENT_SECURITY_POLICY, policy)];
-    let isolated = [
+    let isolation = [
         // Keys and receipts are in the part of the address after the `#`, which no other site may see.
         ("referrer-policy", "no-referrer"),
         ("cross-origin-opener-policy", "same-origin"),
     ];
     let hsts = [(header::STRICT_TRANSPORT_SECURITY, "max-age=31536000")];
-    let hsts = is_public(&uri, &request).then_some(hsts);
-    (policy, isolated, hsts, response).into_response()
+    let hsts = has_no_port(&uri, &request).then_some(hsts);
+    (policy, isolation, hsts, response).into_response()
 }
 
 /// Whether a page requests a script that this node does not have, in order to run it. A service worker requests the
@@ -111,7 +111,7 @@ fn file_response(
     let cache_control = match path {
         _ if path.starts_with("assets/") => IMMUTABLE,
         "board.html" | "feeds.html" => SHARED_CACHE,
-        _ => NEVER_SHARED,
+        _ => PRIVATE_CACHE,
     };
     let tagged = TaggedContent {
         tag: hash,
@@ -132,7 +132,7 @@ fn file_response(
 /// Whether the page was requested at a public address, which has no port. Browsers that have visited such an address do
 /// not let people ignore certificate warnings for it. At an address with a port, this would also block operators'
 /// services on the same host that do not use TLS.
-fn is_public(uri: &Uri, request: &HeaderMap) -> bool {
+fn has_no_port(uri: &Uri, request: &HeaderMap) -> bool {
     let host = request
         .get(header::HOST)
         .and_then(|host| host.to_str().ok());
@@ -159,10 +159,10 @@ fn media_type(path: &str) -> &'static str {
     }
 }
 
-/// The policy of a page that may connect to the nodes and to the origins in `plain`.
-fn content_policy(nodes: &[String], plain: &[String]) -> String {
+/// The policy of a page that may connect to the nodes and to the origins in `plain_origins`.
+fn content_policy(nodes: &[String], plain_origins: &[String]) -> String {
     let nodes = nodes.iter().map(|node| format!("https://{node}"));
-    let origins: Vec<String> = nodes.chain(plain.iter().cloned()).collect();
+    let origins: Vec<String> = nodes.chain(plain_origins.iter().cloned()).collect();
     // This directive works only in a header. Pages from other servers have the rest in their text.
     format!("{}; frame-ancestors 'none'", pages::policy(&origins))
 }
@@ -181,9 +181,12 @@ mod tests {
             ("[::1]", false),
         ] {
             let mut request = HeaderMap::new();
-            assert!(!is_public(&Uri::from_static("/report"), &request));
+            assert!(!has_no_port(&Uri::from_static("/report"), &request));
             request.insert(header::HOST, HeaderValue::from_static(address));
-            assert_eq!(is_public(&Uri::from_static("/report"), &request), expected);
+            assert_eq!(
+                has_no_port(&Uri::from_static("/report"), &request),
+                expected
+            );
         }
     }
 

@@ -40,7 +40,7 @@ pub(super) async fn receipt(
             .ok_or_else(|| Problem::invalid("a level is `receipt` or `final`"))?,
     };
     let leaf = match LeafId::parse(&handle)? {
-        LeafId::Code(code) => find(&core, code).await?,
+        LeafId::Code(code) => find_by_code(&core, code).await?,
         LeafId::Hash(hash) => match receipts::locate(&core, hash).await? {
             LeafLocation::At(index) => LeafRef { index, hash },
             LeafLocation::NotHere => return Err(Problem::not_found(NOT_HERE)),
@@ -76,8 +76,8 @@ pub(super) async fn receipt_response(
             answer::json(&ReceiptJson::new(&receipt, level))
         }
     };
-    let by_accept = HeaderValue::from_static("accept");
-    response.headers_mut().insert(header::VARY, by_accept);
+    let vary = HeaderValue::from_static("accept");
+    response.headers_mut().insert(header::VARY, vary);
     Ok(response)
 }
 
@@ -134,7 +134,7 @@ impl LeafId {
 }
 
 /// The only leaf with this code.
-async fn find(core: &Arc<Core>, code: ShortCode) -> Result<LeafRef, Problem> {
+async fn find_by_code(core: &Arc<Core>, code: ShortCode) -> Result<LeafRef, Problem> {
     let found = core.read_as(ReadFor::Chair, move |_, view| view.leaves_by_code(&code));
     match found.await?.as_slice() {
         [leaf] => Ok(*leaf),
@@ -203,7 +203,7 @@ fn differing_contests<T: Tables>(
     findings.retain(|it| it.finding.code == FindingCode::AttestDiffers);
     let cells = findings.iter().flat_map(|it| &it.differences);
     let cells = cells.map(|it| &it.cell).filter(|it| it.group.is_some());
-    let differs = |part: &&Rules| cells.clone().any(|it| part.part_cell(it).is_some());
+    let differs = |contest: &&Rules| cells.clone().any(|it| contest.part_cell(it).is_some());
     let contests = rules.parts().filter(differs).filter_map(Rules::contest);
     Ok(contests.map(|it| it.id.to_string()).collect())
 }

@@ -28,10 +28,10 @@ use crate::front::problem::Problem;
 const MAX_AGE: Duration = Duration::from_secs(1);
 
 /// The number of units listed for each area.
-const OPEN_UNITS: usize = 20;
+const MAX_OPEN_UNITS: usize = 20;
 
 /// The number of units listed for reviewers. They settle fewer between two updates.
-const HELD_UNITS: usize = 200;
+const MAX_HELD_UNITS: usize = 200;
 
 /// The last responses.
 #[derive(Debug)]
@@ -63,8 +63,8 @@ pub(super) async fn results(
     cache_headers: PublishedHeaders,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let units = flag(&query, "units")?;
-    let areas = !query.contains_key("areas") || flag(&query, "areas")?;
+    let units = parse_flag(&query, "units")?;
+    let areas = !query.contains_key("areas") || parse_flag(&query, "areas")?;
     let detail = match (units, areas) {
         (true, _) => Detail::Units,
         (false, true) => Detail::Areas,
@@ -94,22 +94,22 @@ pub(super) async fn outlook(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let visibility = visibility(&access, &query)?;
-    let (visibility, questions, limit) = match query.get("question").map(String::as_str) {
-        None => (visibility, QuestionFilter::All, OPEN_UNITS),
+    let (visibility, filter, limit) = match query.get("question").map(String::as_str) {
+        None => (visibility, QuestionFilter::All, MAX_OPEN_UNITS),
         // Reviewers settle these units before they are released.
-        Some("held") => (Shown::Everything, QuestionFilter::Held, HELD_UNITS),
+        Some("held") => (Shown::Everything, QuestionFilter::Held, MAX_HELD_UNITS),
         Some(other) => {
             let message = format!("`question` is held or left out, not `{other}`");
             return Err(Problem::invalid(message));
         }
     };
     let compute = CompressedJson::read(&core, move |_, view| {
-        outlook::read(&view.of_contest(contest), visibility, questions, limit)
+        outlook::read(&view.of_contest(contest), visibility, filter, limit)
     });
     let size = core.applied_size().get();
     let newest = cache
         .outlook
-        .get((questions, visibility, contest), size, MAX_AGE, compute);
+        .get((filter, visibility, contest), size, MAX_AGE, compute);
     let answer = newest.await?.answer(&headers);
     Ok((cache_headers.only_if(visibility == Shown::Released), answer).into_response())
 }
@@ -146,7 +146,7 @@ pub(super) async fn timeline(
         let read = CompressedJson::read(&core, move |_, view| {
             timeline.to_json(&view.of_contest(contest))
         });
-        read.await.map(|(_, packed)| (size, packed))
+        read.await.map(|(_, json)| (size, json))
     };
     let size = core.applied_size().get();
     let newest = cache.timeline.get(contest, size, MAX_AGE, compute);
@@ -157,11 +157,11 @@ pub(super) fn visibility(
     access: &Access,
     query: &BTreeMap<String, String>,
 ) -> Result<Shown, Problem> {
-    Ok(access.visibility(flag(query, "unreleased")?)?)
+    Ok(access.visibility(parse_flag(query, "unreleased")?)?)
 }
 
 /// Reads `name=true` or `name=false`; false if it is missing.
-fn flag(query: &BTreeMap<String, String>, name: &str) -> Result<bool, Problem> {
+fn parse_flag(query: &BTreeMap<String, String>, name: &str) -> Result<bool, Problem> {
     match query.get(name).map(String::as_str) {
         None | Some("false") => Ok(false),
         Some("true") => Ok(true),
@@ -176,9 +176,9 @@ mod tests {
     #[test]
     fn a_flag_is_true_or_false_and_nothing_else() {
         let query = |value: &str| BTreeMap::from([("units".to_owned(), value.to_owned())]);
-        assert!(flag(&query("true"), "units").unwrap());
-        assert!(!flag(&query("false"), "units").unwrap());
-        assert!(!flag(&BTreeMap::new(), "units").unwrap());
-        assert!(flag(&query("1"), "units").is_err());
+        assert!(parse_flag(&query("true"), "units").unwrap());
+        assert!(!parse_flag(&query("false"), "units").unwrap());
+        assert!(!parse_flag(&BTreeMap::new(), "units").unwrap());
+        assert!(parse_flag(&query("1"), "units").is_err());
     }
 }

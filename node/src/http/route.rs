@@ -10,7 +10,7 @@ use axum::routing::{self, MethodRouter};
 use tower_http::CompressionLevel;
 use tower_http::compression::CompressionLayer;
 
-use super::Shared;
+use super::AppState;
 use crate::front::answer::JSON;
 use crate::front::policy::Policy;
 
@@ -21,7 +21,7 @@ pub(super) const BYTES: &str = "application/octet-stream";
 pub(super) struct Route {
     pub(super) path: &'static str,
     pub(super) policy: Policy,
-    pub(super) handler: MethodRouter<Shared>,
+    pub(super) handler: MethodRouter<AppState>,
     pub(super) method: &'static str,
     pub(super) summary: &'static str,
     pub(super) query: Vec<Parameter>,
@@ -63,7 +63,7 @@ impl Route {
     pub(super) fn get<T: 'static>(
         path: &'static str,
         policy: Policy,
-        handler: impl Handler<T, Shared>,
+        handler: impl Handler<T, AppState>,
     ) -> Self {
         Self::new("get", path, policy, routing::get(handler))
     }
@@ -71,7 +71,7 @@ impl Route {
     pub(super) fn post<T: 'static>(
         path: &'static str,
         policy: Policy,
-        handler: impl Handler<T, Shared>,
+        handler: impl Handler<T, AppState>,
     ) -> Self {
         Self::new("post", path, policy, routing::post(handler))
     }
@@ -80,7 +80,7 @@ impl Route {
         method: &'static str,
         path: &'static str,
         policy: Policy,
-        handler: MethodRouter<Shared>,
+        handler: MethodRouter<AppState>,
     ) -> Self {
         Self {
             path,
@@ -147,8 +147,8 @@ impl Route {
 
     /// Adds a form of the response for each of these statuses.
     pub(super) fn returns(mut self, statuses: &[u16], media: &'static str, schema: Schema) -> Self {
-        let forms = statuses.iter().map(|status| (*status, media, schema));
-        self.responses.extend(forms);
+        let responses = statuses.iter().map(|status| (*status, media, schema));
+        self.responses.extend(responses);
         self
     }
 

@@ -148,7 +148,7 @@ fn results() -> Vec<Route> {
 /// The documents of the results page.
 fn results_page() -> Vec<Route> {
     let document = |path, document| {
-        let handler = move |NamedContest(contest), parts| page::document(document, contest, parts);
+        let handler = move |NamedContest(contest), state| page::document(document, contest, state);
         Route::get(path, PUBLIC_RESULTS.disclosing(Released), handler).query(
             "contest",
             Text,
@@ -156,8 +156,8 @@ fn results_page() -> Vec<Route> {
         )
     };
     vec![
-        Route::get("/v1/contests", PUBLIC_RESULTS.disclosing(Released), |parts| {
-            page::document(Document::Contests, None, parts)
+        Route::get("/v1/contests", PUBLIC_RESULTS.disclosing(Released), |state| {
+            page::document(Document::Contests, None, state)
         })
         .summary("The contests of the election, each with its precincts and its leader by the published figures")
         .json("Contests"),
@@ -437,7 +437,7 @@ fn calls_and_images() -> Vec<Route> {
         Route::post(
             "/v1/images/{image}/from/{at}",
             PHOTOGRAPH.no_figures(),
-            images::part,
+            images::upload_part,
         )
         .summary("A part of a photograph that was announced")
         .accepts(BYTES, Bytes)

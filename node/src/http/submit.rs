@@ -27,7 +27,7 @@ use crate::front::problem::Problem;
 use crate::submission::{self, DEFAULT_WAIT, RecordError};
 
 /// The header with the effect of recording a note: the name of the outcome.
-const EFFECT: HeaderName = HeaderName::from_static("tally-effect");
+const EFFECT_HEADER: HeaderName = HeaderName::from_static("tally-effect");
 
 /// `POST /v1/submissions`: the body is the note, or JSON with its text.
 pub(super) async fn submit(
@@ -48,7 +48,7 @@ pub(super) async fn submit(
         (Outcome::Recorded { leaf, .. }, None) => receipts::pending(*leaf),
     };
     let effect = HeaderValue::from_static(outcome.name());
-    response.headers_mut().insert(EFFECT, effect);
+    response.headers_mut().insert(EFFECT_HEADER, effect);
     Ok(response)
 }
 

@@ -20,19 +20,19 @@ impl UnitSearch {
     }
 
     /// The rank of a unit: 0 if each search word is a whole word of the unit, 1 if each occurs somewhere, and `None` if
-    /// a word is missing. `others` contains its id and county.
-    pub(super) fn match_rank(&self, name: &str, others: &str) -> Option<u8> {
-        if is_short_for(name, &self.words.join(" ")) {
+    /// a word is missing. `id_and_county` contains its id and county.
+    pub(super) fn match_rank(&self, name: &str, id_and_county: &str) -> Option<u8> {
+        if matches_initials(name, &self.words.join(" ")) {
             return Some(0);
         }
-        let all = format!("{name} {others}").to_lowercase();
-        let parts = all.split(|character: char| !character.is_alphanumeric());
-        let parts: Vec<&str> = parts.filter(|part| !part.is_empty()).collect();
+        let text = format!("{name} {id_and_county}").to_lowercase();
+        let unit_words = text.split(|character: char| !character.is_alphanumeric());
+        let unit_words: Vec<&str> = unit_words.filter(|token| !token.is_empty()).collect();
         let mut ranks = self.words.iter().map(|word| {
-            if parts.contains(&word.as_str()) || has_number(word, &parts) {
+            if unit_words.contains(&word.as_str()) || is_abbreviation(word, &unit_words) {
                 Some(0)
             } else {
-                all.contains(word.as_str()).then_some(1)
+                text.contains(word.as_str()).then_some(1)
             }
         });
         ranks.try_fold(0, |worst: u8, rank| Some(worst.max(rank?)))
@@ -40,29 +40,29 @@ impl UnitSearch {
 }
 
 /// Whether a word is the beginning of a name followed by its number: `p4` for Polk 4.
-fn has_number(word: &str, parts: &[&str]) -> bool {
+fn is_abbreviation(word: &str, unit_words: &[&str]) -> bool {
     let number = word.trim_start_matches(char::is_alphabetic);
     let Some(name) = word.strip_suffix(number).filter(|name| !name.is_empty()) else {
         return false;
     };
-    let mut pairs = parts.iter().zip(parts.iter().skip(1));
-    pairs.any(|(first, second)| first.starts_with(name) && *second == number)
+    let mut pairs = unit_words.iter().zip(unit_words.iter().skip(1));
+    pairs.any(|(previous, next)| previous.starts_with(name) && *next == number)
 }
 
 /// Whether a name has initials for the words that were typed: `CB 20` for Council Bluffs 20.
-fn is_short_for(name: &str, typed: &str) -> bool {
+fn matches_initials(name: &str, query: &str) -> bool {
     let is_word = |word: &&str| word.starts_with(char::is_alphabetic);
-    let initials: String = typed
+    let initials: String = query
         .split_whitespace()
         .take_while(is_word)
         .filter_map(|word| word.chars().next())
         .collect();
-    let rest = typed.split_whitespace().skip_while(is_word);
+    let rest = query.split_whitespace().skip_while(is_word);
     let name = name.to_lowercase();
-    let parts = name.split(|character: char| !character.is_alphanumeric());
+    let unit_words = name.split(|character: char| !character.is_alphanumeric());
     initials.chars().count() > 1
-        && parts
-            .filter(|part| !part.is_empty())
+        && unit_words
+            .filter(|token| !token.is_empty())
             .eq(std::iter::once(initials.as_str()).chain(rest))
 }
 
@@ -85,10 +85,10 @@ mod tests {
 
     #[test]
     fn a_name_with_initials_is_found_by_its_words() {
-        assert!(is_short_for("CB 20", "council bluffs 20"));
-        assert!(is_short_for("DM-55", "des moines 55"));
-        assert!(!is_short_for("CB 20", "council bluffs 2"));
-        assert!(!is_short_for("C 20", "council 20"));
-        assert!(!is_short_for("CB 20", "20"));
+        assert!(matches_initials("CB 20", "council bluffs 20"));
+        assert!(matches_initials("DM-55", "des moines 55"));
+        assert!(!matches_initials("CB 20", "council bluffs 2"));
+        assert!(!matches_initials("C 20", "council 20"));
+        assert!(!matches_initials("CB 20", "20"));
     }
 }

@@ -34,7 +34,7 @@ pub(super) async fn list(
     Query(query): Query<BTreeMap<String, String>>,
     NamedContest(contest): NamedContest,
 ) -> Result<Response, Problem> {
-    let wanted = query.get("county").cloned();
+    let county_id = query.get("county").cloned();
     let search = query.get("search").map(|text| UnitSearch::new(text));
     let standing = query.get("standing").map(|word| {
         let message = || Problem::invalid("`standing` is silent, received, verified or held");
@@ -42,14 +42,14 @@ pub(super) async fn list(
     });
     let standing = standing.transpose()?;
     let limit = standing.map_or(MAX_LISTED, |_| usize::MAX);
-    let listed = core.read_for_caller(move |_, view| {
+    let rows = core.read_public(move |_, view| {
         let Some(roster) = view.of_contest(contest).shared_roster()? else {
             return Ok(Vec::new());
         };
         let matches = roster.units().filter_map(|unit| {
             let id = unit.county().map_or("", CountyId::as_str);
             let county = county_name(&roster, unit);
-            let is_in_county = wanted.as_ref().is_none_or(|wanted| wanted == id);
+            let is_in_county = county_id.as_ref().is_none_or(|it| it == id);
             let rank = match &search {
                 Some(search) => search.match_rank(&unit.name, &format!("{} {county}", unit.id)),
                 None => Some(0),
@@ -58,16 +58,16 @@ pub(super) async fn list(
         });
         let mut matches: Vec<_> = matches.collect();
         matches.sort_by_key(|(rank, _)| *rank);
-        let mut listed = Vec::new();
+        let mut rows = Vec::new();
         for (_, unit) in matches {
             let unit_standing = view.standing(&unit.id)?;
-            if listed.len() < limit && standing.is_none_or(|wanted| wanted == unit_standing) {
-                listed.push(UnitRow::new(&roster, unit, unit_standing));
+            if rows.len() < limit && standing.is_none_or(|it| it == unit_standing) {
+                rows.push(UnitRow::new(&roster, unit, unit_standing));
             }
         }
-        Ok(listed)
+        Ok(rows)
     });
-    Ok(answer::json(&listed.await?))
+    Ok(answer::json(&rows.await?))
 }
 
 /// A unit's trace with its row of the results.
@@ -97,7 +97,7 @@ pub(super) async fn unit(
     access.check_unit(&id)?;
     let traced = trace::read(&core, id.clone(), contest, access.reach().clone()).await?;
     let mut trace = traced.ok_or_else(|| match contest {
-        None => unknown(&unit),
+        None => unknown_unit(&unit),
         Some(id) => Problem::not_found(format!("the contest `{id}` has no unit `{unit}`")),
     })?;
     let head = trace
@@ -213,7 +213,7 @@ pub(super) async fn sheet(
             embargoed: view.is_embargoed()?,
         }))
     });
-    let sheet = read.await?.ok_or_else(|| unknown(&unit))?;
+    let sheet = read.await?.ok_or_else(|| unknown_unit(&unit))?;
     Ok(answer::json(&sheet))
 }
 
@@ -230,10 +230,10 @@ pub(super) async fn card(
     State(core): State<Arc<Core>>,
     Path(key): Path<String>,
 ) -> Result<Response, Problem> {
-    let public = merkle::Hash::from_hex(&key)
+    let public_key = merkle::Hash::from_hex(&key)
         .ok_or_else(|| Problem::invalid("a public key has 64 hexadecimal digits"))?;
     let found = core.read_as(ReadFor::Chair, move |_, view| {
-        view.key_on_card(public.as_bytes())
+        view.key_on_card(public_key.as_bytes())
     });
     let key = found
         .await?
@@ -244,6 +244,6 @@ pub(super) async fn card(
     Ok(answer::json(&owner))
 }
 
-fn unknown(unit: &str) -> Problem {
+fn unknown_unit(unit: &str) -> Problem {
     Problem::not_found(format!("the roster has no unit `{unit}`"))
 }

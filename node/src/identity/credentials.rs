@@ -53,7 +53,7 @@ struct FileHashes {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum ReloadTiming {
     AtOnce,
-    WhenSettled,
+    WhenStable,
 }
 
 impl Credentials {
@@ -67,7 +67,7 @@ impl Credentials {
         metrics: Arc<Metrics>,
         exposure: Exposure,
     ) -> Result<Self, StartError> {
-        let (api_certificate, api_expires) = tls::api(&api, exposure)?;
+        let (api_certificate, api_expires) = tls::load_api(&api, exposure)?;
         let expiry = &metrics.certificate_expiry;
         expiry.set(CertificateUse::Api, api_expires);
         expiry.set(CertificateUse::Peers, credentials.expires);
@@ -98,7 +98,7 @@ impl Credentials {
             tick.tick().await;
             let credentials = Arc::clone(&self);
             let _result =
-                blocking::run(move || credentials.reload_if_changed(ReloadTiming::WhenSettled))
+                blocking::run(move || credentials.reload_if_changed(ReloadTiming::WhenStable))
                     .await;
         }
     }
@@ -120,14 +120,14 @@ impl Credentials {
     }
 
     fn reload_api(&self) -> Result<u64, StartError> {
-        let (certificate, expires) = tls::api(&self.api, Exposure::Reported)?;
+        let (certificate, expires) = tls::load_api(&self.api, Exposure::Warn)?;
         self.check_not_expired(expires, &self.api.certificate)?;
         self.api_identity.replace(certificate);
         Ok(expires)
     }
 
     fn reload_peers(&self) -> Result<u64, StartError> {
-        let credentials = PeerCredentials::load(&self.peers, Exposure::Reported)?;
+        let credentials = PeerCredentials::load(&self.peers, Exposure::Warn)?;
         if credentials.name != self.name {
             let PeerName { election, ordinal } = &credentials.name;
             let reason = format!("is that of node {ordinal} of `{election}`, not this one's");
@@ -170,9 +170,9 @@ impl Credentials {
 
 impl FileHashes {
     fn is_due(&mut self, current: Hash, timing: ReloadTiming) -> bool {
-        let settled = current == self.last || timing == ReloadTiming::AtOnce;
+        let is_stable = current == self.last || timing == ReloadTiming::AtOnce;
         self.last = current;
-        if current == self.tried || !settled {
+        if current == self.tried || !is_stable {
             return false;
         }
         self.tried = current;
@@ -210,11 +210,11 @@ mod tests {
             last: hash(0),
         };
         for (current, timing, expected) in [
-            (0, ReloadTiming::WhenSettled, false),
-            (1, ReloadTiming::WhenSettled, false),
-            (2, ReloadTiming::WhenSettled, false),
-            (2, ReloadTiming::WhenSettled, true),
-            (2, ReloadTiming::WhenSettled, false),
+            (0, ReloadTiming::WhenStable, false),
+            (1, ReloadTiming::WhenStable, false),
+            (2, ReloadTiming::WhenStable, false),
+            (2, ReloadTiming::WhenStable, true),
+            (2, ReloadTiming::WhenStable, false),
             (3, ReloadTiming::AtOnce, true),
             (3, ReloadTiming::AtOnce, false),
         ] {

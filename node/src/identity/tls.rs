@@ -67,12 +67,12 @@ pub(crate) struct PeerCredentials {
 }
 
 /// The public listener's certificate with its key, and when it expires, in Unix seconds.
-pub(crate) fn api(
+pub(crate) fn load_api(
     config: &Api,
     exposure: Exposure,
 ) -> Result<(ActiveCertificate, u64), StartError> {
     let unusable = |file, reason: String| StartError::credential("api certificate", file, &reason);
-    let chain = chain(&config.certificate, "api certificate")?;
+    let chain = read_chain(&config.certificate, "api certificate")?;
     let expires = expiry(&chain, &config.certificate)?;
     let hosts = chain.first().map(hosts).unwrap_or_default().into();
     let key = exposure.read("api key", &config.key)?;
@@ -95,7 +95,7 @@ impl PeerCredentials {
         };
         let certificate = read(&config.certificate)?;
         let key = exposure.read("peer key", &config.key)?;
-        let chain = chain(&config.certificate, "peer certificate")?;
+        let chain = read_chain(&config.certificate, "peer certificate")?;
         let name = chain.first().and_then(peer_name).ok_or_else(|| {
             let reason = "has no name of the form `tally://<election>/node/<ordinal>`";
             StartError::credential("peer certificate", &config.certificate, reason)
@@ -132,19 +132,19 @@ fn peer_server(
     key: &[u8],
 ) -> Result<ServerConfig, StartError> {
     let unusable = |file, reason: String| StartError::credential("peer credential", file, &reason);
-    let mut authorities = RootCertStore::empty();
-    for authority in chain(&config.ca, "authority of the peers")? {
-        authorities
-            .add(authority)
+    let mut ca_store = RootCertStore::empty();
+    for ca_certificate in read_chain(&config.ca, "authority of the peers")? {
+        ca_store
+            .add(ca_certificate)
             .map_err(|error| unusable(&config.ca, error.to_string()))?;
     }
-    let callers = WebPkiClientVerifier::builder(Arc::new(authorities))
+    let verifier = WebPkiClientVerifier::builder(Arc::new(ca_store))
         .build()
         .map_err(|error| unusable(&config.ca, error.to_string()))?;
     let key = PrivateKeyDer::from_pem_slice(key)
         .map_err(|error| unusable(&config.key, error.to_string()))?;
     let mut server = ServerConfig::builder()
-        .with_client_cert_verifier(callers)
+        .with_client_cert_verifier(verifier)
         .with_single_cert(own_chain, key)
         .map_err(|error| unusable(&config.certificate, error.to_string()))?;
     server.alpn_protocols = vec![b"h2".to_vec()];
@@ -174,7 +174,7 @@ fn hosts(certificate: &CertificateDer<'static>) -> Vec<String> {
             if let GeneralName::DNSName(name) = name {
                 Some((*name).to_owned())
             } else if let GeneralName::IPAddress(bytes) = name {
-                address(bytes)
+                format_ip(bytes)
             } else {
                 None
             }
@@ -185,7 +185,7 @@ fn hosts(certificate: &CertificateDer<'static>) -> Vec<String> {
 }
 
 /// An IP address in the form that browsers use.
-fn address(bytes: &[u8]) -> Option<String> {
+fn format_ip(bytes: &[u8]) -> Option<String> {
     if let Ok(bytes) = <[u8; 4]>::try_from(bytes) {
         return Some(Ipv4Addr::from(bytes).to_string());
     }
@@ -203,7 +203,7 @@ impl PeerName {
     }
 }
 
-fn chain(file: &Path, what: &'static str) -> Result<Vec<CertificateDer<'static>>, StartError> {
+fn read_chain(file: &Path, what: &'static str) -> Result<Vec<CertificateDer<'static>>, StartError> {
     let chain: Vec<_> = CertificateDer::pem_file_iter(file)
         .and_then(Iterator::collect)
         .map_err(|error| StartError::credential(what, file, &error))?;

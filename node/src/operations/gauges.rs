@@ -32,10 +32,10 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     core.metrics
         .checkpoint_size
         .set(telemetry::Level::Receipt, published);
-    let finals = core.disk.checkpoints.newest_final_size().get();
+    let final_size = core.disk.checkpoints.newest_final_size().get();
     core.metrics
         .checkpoint_size
-        .set(telemetry::Level::Final, finals);
+        .set(telemetry::Level::Final, final_size);
     core.metrics
         .receipts_pending
         .set(applied.saturating_sub(published));
@@ -132,18 +132,18 @@ async fn measure_units(core: &Arc<Core>) {
     });
     if let Ok((progress, stalled, active)) = read.await {
         core.metrics.reports_stalled.set(stalled);
-        let checked = progress.verified.saturating_add(progress.held);
-        let figures = [
+        let verified_or_held = progress.verified.saturating_add(progress.held);
+        let counts = [
             (Standing::Silent, progress.missing()),
             (
                 Standing::Received,
-                progress.reported.saturating_sub(checked),
+                progress.reported.saturating_sub(verified_or_held),
             ),
             (Standing::Verified, progress.verified),
             (Standing::Held, progress.held),
         ];
-        for (standing, figure) in figures {
-            core.metrics.units.set(standing, figure);
+        for (standing, count) in counts {
+            core.metrics.units.set(standing, count);
         }
         if let Some(active) = active {
             let kind = if active.is_rehearsal() {
@@ -229,7 +229,7 @@ fn present_voters(core: &Core, status: &ReplicaStatus) -> Option<usize> {
     let reachable = || {
         let voters = &status.members.voters;
         let observed = core.observed();
-        observed.present(voters, status.ordinal, core.uptime())
+        observed.count_present(voters, status.ordinal, core.uptime())
     };
     core.has_leader().then(reachable)
 }
@@ -250,7 +250,7 @@ fn quorum_margin(
     if status.role != Role::Leader {
         return reachable.map_or(-1, |reachable| beyond_majority(reachable).max(0));
     }
-    let present = |voter: &&u64| {
+    let is_present = |voter: &&u64| {
         **voter == status.ordinal
             || status
                 .answered_ms_ago
@@ -259,7 +259,7 @@ fn quorum_margin(
                 .flatten()
                 .is_some_and(|ago| ago <= MAX_SILENCE_MS && is_reached(**voter))
     };
-    beyond_majority(status.members.voters.iter().filter(present).count())
+    beyond_majority(status.members.voters.iter().filter(is_present).count())
 }
 
 #[cfg(test)]

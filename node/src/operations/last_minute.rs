@@ -12,11 +12,11 @@ const WINDOW_SECONDS: u64 = 60;
 
 /// The answers of each second that had any, the oldest first. All times are measured since the start of the process.
 #[derive(Debug, Default)]
-pub(crate) struct LastMinute(Mutex<VecDeque<Second>>);
+pub(crate) struct LastMinute(Mutex<VecDeque<SecondBucket>>);
 
 #[derive(Debug, Default)]
-struct Second {
-    at: u64,
+struct SecondBucket {
+    second: u64,
     receipts: u64,
     longest_wait: Duration,
     refusals: BTreeMap<&'static str, u64>,
@@ -25,29 +25,29 @@ struct Second {
 
 impl LastMinute {
     pub(crate) fn add_receipt(&self, now: Duration, waited: Duration) {
-        self.add(now, |second| {
-            second.receipts += 1;
-            second.longest_wait = second.longest_wait.max(waited);
+        self.add(now, |bucket| {
+            bucket.receipts += 1;
+            bucket.longest_wait = bucket.longest_wait.max(waited);
         });
     }
 
     pub(crate) fn add_refusal(&self, now: Duration, code: &'static str) {
-        self.add(now, |second| *second.refusals.entry(code).or_default() += 1);
+        self.add(now, |bucket| *bucket.refusals.entry(code).or_default() += 1);
     }
 
     pub(crate) fn add_unanswered(&self, now: Duration) {
-        self.add(now, |second| second.unanswered += 1);
+        self.add(now, |bucket| bucket.unanswered += 1);
     }
 
     pub(crate) fn sum(&self, now: Duration) -> node_activity::LastMinute {
         let mut sum = node_activity::LastMinute::default();
         let mut refusals = BTreeMap::<_, u64>::new();
-        for second in lock(&self.0).iter().filter(|it| it.is_recent(now)) {
-            let waited = u64::try_from(second.longest_wait.as_millis()).unwrap_or(u64::MAX);
-            sum.receipts += second.receipts;
+        for bucket in lock(&self.0).iter().filter(|it| it.is_recent(now)) {
+            let waited = u64::try_from(bucket.longest_wait.as_millis()).unwrap_or(u64::MAX);
+            sum.receipts += bucket.receipts;
             sum.longest_wait_ms = sum.longest_wait_ms.max(waited);
-            sum.unanswered += second.unanswered;
-            for (code, count) in &second.refusals {
+            sum.unanswered += bucket.unanswered;
+            for (code, count) in &bucket.refusals {
                 *refusals.entry(*code).or_default() += count;
             }
         }
@@ -59,24 +59,24 @@ impl LastMinute {
         sum
     }
 
-    fn add(&self, now: Duration, count: impl FnOnce(&mut Second)) {
-        let (mut seconds, at) = (lock(&self.0), now.as_secs());
-        if seconds.back().is_none_or(|last| last.at < at) {
-            seconds.retain(|second| second.is_recent(now));
-            seconds.push_back(Second {
-                at,
-                ..Second::default()
+    fn add(&self, now: Duration, update: impl FnOnce(&mut SecondBucket)) {
+        let (mut buckets, second) = (lock(&self.0), now.as_secs());
+        if buckets.back().is_none_or(|last| last.second < second) {
+            buckets.retain(|bucket| bucket.is_recent(now));
+            buckets.push_back(SecondBucket {
+                second,
+                ..SecondBucket::default()
             });
         }
-        if let Some(second) = seconds.back_mut() {
-            count(second);
+        if let Some(bucket) = buckets.back_mut() {
+            update(bucket);
         }
     }
 }
 
-impl Second {
+impl SecondBucket {
     fn is_recent(&self, now: Duration) -> bool {
-        now.as_secs().saturating_sub(self.at) < WINDOW_SECONDS
+        now.as_secs().saturating_sub(self.second) < WINDOW_SECONDS
     }
 }
 

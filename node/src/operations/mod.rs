@@ -26,10 +26,10 @@ use crate::process::secrets::Exposure;
 use crate::process::start_error::StartError;
 
 /// The content type of the Prometheus text format.
-const PROMETHEUS: &str = "text/plain; version=0.0.4; charset=utf-8";
+const PROMETHEUS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 /// How long `/livez` waits. The shipped probe of Kubernetes waits five seconds.
-const LIVENESS: Duration = Duration::from_secs(3);
+const LIVENESS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The token that callers must send to read metrics. Only its hash is kept. Comparing hashes also takes the same time
 /// for every wrong token.
@@ -91,14 +91,14 @@ async fn metrics(State(state): State<OperationsState>, headers: HeaderMap) -> Re
     }
     gauges::measure(&state.core).await;
     match state.core.metrics.encode() {
-        Ok(text) => ([(header::CONTENT_TYPE, PROMETHEUS)], text).into_response(),
+        Ok(text) => ([(header::CONTENT_TYPE, PROMETHEUS_TYPE)], text).into_response(),
         Err(error) => (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response(),
     }
 }
 
 /// Succeeds if consensus and the database answer. It does not depend on other nodes.
 async fn livez(State(state): State<OperationsState>) -> Response {
-    let problem = match timeout(LIVENESS, state.core.ping()).await {
+    let problem = match timeout(LIVENESS_TIMEOUT, state.core.ping()).await {
         Ok(Ok(())) => return "ok\n".into_response(),
         Ok(Err(error)) => error.to_string(),
         Err(_elapsed) => "consensus or the database does not answer".to_owned(),

@@ -32,7 +32,7 @@ pub(crate) struct Observations {
     /// The highest log position that a leader has reported as committed.
     committed: u64,
     /// When a leader last confirmed that this node's state is current.
-    confirmed: Option<Duration>,
+    confirmed_at: Option<Duration>,
     /// Why the last refresh got no such confirmation.
     unconfirmed: Option<String>,
     refusal_streak: Option<RefusalStreak>,
@@ -41,7 +41,7 @@ pub(crate) struct Observations {
     /// The nodes that have reported that a freeze excludes their builds.
     excluded: BTreeSet<u64>,
     /// The highest rule level that each node supports, and when it last reported it.
-    levels: BTreeMap<u64, (RuleLevel, Duration)>,
+    rule_levels: BTreeMap<u64, (RuleLevel, Duration)>,
     /// The highest level that all nodes support, and since when.
     common_level: (RuleLevel, Duration),
     /// When this run received the newest checkpoint.
@@ -66,8 +66,8 @@ pub(crate) struct Observations {
 #[derive(Debug, Clone, Copy)]
 struct RefusalStreak {
     reason: Refusal,
-    first: Duration,
-    last: Duration,
+    first_at: Duration,
+    last_at: Duration,
 }
 
 impl Observations {
@@ -101,21 +101,21 @@ impl Observations {
 
     /// Records the highest rule level that a node supports.
     pub(crate) fn record_rule_level(&mut self, peer: u64, level: RuleLevel, now: Duration) {
-        self.levels.insert(peer, (level, now));
+        self.rule_levels.insert(peer, (level, now));
     }
 
-    /// The highest rule level that this node and all `others` support, and how long that has been the case. A node
+    /// The highest rule level that this node and all `peers` support, and how long that has been the case. A node
     /// without a recent report counts as the first level, because it may run another release by now.
     pub(crate) fn common_level(
         &mut self,
-        others: impl Iterator<Item = u64>,
+        peers: impl Iterator<Item = u64>,
         now: Duration,
     ) -> (RuleLevel, Duration) {
-        let known = |peer| match self.levels.get(&peer) {
+        let level_of = |peer| match self.rule_levels.get(&peer) {
             Some((level, at)) if now.saturating_sub(*at) <= FRESH => *level,
             Some(_) | None => RuleLevel::FIRST,
         };
-        let level = others.map(known).min().unwrap_or(RuleLevel::NEWEST);
+        let level = peers.map(level_of).min().unwrap_or(RuleLevel::NEWEST);
         let level = level.min(RuleLevel::NEWEST);
         if level != self.common_level.0 {
             self.common_level = (level, now);
@@ -124,15 +124,15 @@ impl Observations {
         (level, now.saturating_sub(since))
     }
 
-    /// Whether each of `others` has reported its level within the last second. Then none of them has changed to another
+    /// Whether each of `peers` has reported its level within the last second. Then none of them has changed to another
     /// release since.
     pub(crate) fn has_fresh_levels(
         &self,
-        mut others: impl Iterator<Item = u64>,
+        mut peers: impl Iterator<Item = u64>,
         now: Duration,
     ) -> bool {
-        others.all(|peer| {
-            let report = self.levels.get(&peer);
+        peers.all(|peer| {
+            let report = self.rule_levels.get(&peer);
             report.is_some_and(|(_, at)| now.saturating_sub(*at) <= Duration::from_secs(1))
         })
     }
@@ -144,13 +144,20 @@ impl Observations {
         self.unreviewed_since.map(|since| now.saturating_sub(since))
     }
 
-    /// The number of voters that were heard lately. Node `own` counts as one of them.
-    pub(crate) fn present(&self, voters: &BTreeSet<u64>, own: u64, now: Duration) -> usize {
+    /// The number of voters that were heard lately. Node `own_id` counts as one of them.
+    pub(crate) fn count_present(
+        &self,
+        voters: &BTreeSet<u64>,
+        own_id: u64,
+        now: Duration,
+    ) -> usize {
         let is_present = |voter: &u64| {
             let silence = self.clocks.last_contact_age(*voter, now);
             silence.is_some_and(|silence| silence <= PRESENCE_WINDOW)
         };
-        let present = voters.iter().filter(|one| **one == own || is_present(one));
+        let present = voters
+            .iter()
+            .filter(|one| **one == own_id || is_present(one));
         present.count()
     }
 
@@ -194,17 +201,17 @@ impl Observations {
 
     /// Records that a leader confirmed this node's state.
     pub(crate) fn confirm(&mut self, now: Duration) {
-        self.confirmed = Some(now);
+        self.confirmed_at = Some(now);
     }
 
     /// Whether a leader has confirmed this node's state since the start.
     pub(crate) const fn was_confirmed(&self) -> bool {
-        self.confirmed.is_some()
+        self.confirmed_at.is_some()
     }
 
     /// The time since the last such confirmation, or since the start if there was none.
     pub(crate) fn unconfirmed_for(&self, now: Duration) -> Duration {
-        now.saturating_sub(self.confirmed.unwrap_or_default())
+        now.saturating_sub(self.confirmed_at.unwrap_or_default())
     }
 
     /// Records why a leader did not confirm this node's state; `None` if it did.
@@ -221,19 +228,17 @@ impl Observations {
     pub(crate) fn record_cosigning(&mut self, refusal: Option<Refusal>, now: Duration) {
         self.refusal_streak = refusal.map(|reason| RefusalStreak {
             reason,
-            first: self
-                .refusal_streak
-                .map_or(now, |refusal_streak| refusal_streak.first),
-            last: now,
+            first_at: self.refusal_streak.map_or(now, |streak| streak.first_at),
+            last_at: now,
         });
     }
 
     /// Why this node has refused every tree in cosigning rounds, and for how long. `None` if that time is so short that
     /// the node may only be slow.
     pub(crate) fn refusal_streak(&self) -> Option<(Refusal, Duration)> {
-        let refusal_streak = self.refusal_streak?;
-        let duration = refusal_streak.last.saturating_sub(refusal_streak.first);
-        (duration >= FRESH).then_some((refusal_streak.reason, duration))
+        let streak = self.refusal_streak?;
+        let duration = streak.last_at.saturating_sub(streak.first_at);
+        (duration >= FRESH).then_some((streak.reason, duration))
     }
 }
 
@@ -248,13 +253,13 @@ mod tests {
     #[test]
     fn present_counts_nodes_that_answered_lately() {
         let (mut observed, voters) = (Observations::default(), BTreeSet::from([1, 2, 3]));
-        assert_eq!(observed.present(&voters, 1, at(9)), 1);
+        assert_eq!(observed.count_present(&voters, 1, at(9)), 1);
         for peer in [2, 4] {
             let sent = note::UnixSeconds::new(0);
             observed.clocks.record(peer, sent, at(0), at(9));
         }
-        assert_eq!(observed.present(&voters, 1, at(11)), 2);
-        assert_eq!(observed.present(&voters, 1, at(12)), 1);
+        assert_eq!(observed.count_present(&voters, 1, at(11)), 2);
+        assert_eq!(observed.count_present(&voters, 1, at(12)), 1);
     }
 
     #[test]

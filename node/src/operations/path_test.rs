@@ -20,13 +20,13 @@ use crate::process::disk_turns::DiskPermits;
 use crate::{Core, submission};
 
 /// How long a test may take. With flushes below the limit of the check `store`, it takes less.
-const TIMEOUT: Duration = Duration::from_millis(2_500);
+const TEST_TIMEOUT: Duration = Duration::from_millis(2_500);
 
 /// The shortest time between the starts of two tests. Any caller may ask for one, and each costs an entry of the log.
-const PACE: Duration = Duration::from_millis(500);
+const MIN_GAP: Duration = Duration::from_millis(500);
 
 /// The pause before a step is tried again.
-const RETRY: Duration = Duration::from_millis(50);
+const RETRY_PAUSE: Duration = Duration::from_millis(50);
 
 /// The result of a test.
 #[derive(Debug, Clone)]
@@ -60,8 +60,8 @@ impl Default for PathTests {
 pub(crate) fn newest(core: &Arc<Core>, max_age: Duration) -> BoxFuture<'_, Option<PathTest>> {
     Box::pin(async move {
         let replica = &core.replica;
-        let votes = replica.read_status(|it| it.members.voters.contains(&it.ordinal));
-        if !votes || !core.gives_receipts() {
+        let is_voter = replica.read_status(|it| it.members.voters.contains(&it.ordinal));
+        if !is_voter || !core.gives_receipts() {
             return None;
         }
         let call_time = Instant::now();
@@ -72,7 +72,7 @@ pub(crate) fn newest(core: &Arc<Core>, max_age: Duration) -> BoxFuture<'_, Optio
             test.ended >= call_time || (has_passed && test.ended.elapsed() < max_age)
         };
         if !result.as_ref().is_some_and(is_current) {
-            sleep_until(start.map_or(call_time, |start| start + PACE)).await;
+            sleep_until(start.map_or(call_time, |start| start + MIN_GAP)).await;
             *start = Some(Instant::now());
             *result = Some(run(core).await);
         }
@@ -81,7 +81,7 @@ pub(crate) fn newest(core: &Arc<Core>, max_age: Duration) -> BoxFuture<'_, Optio
 }
 
 async fn run(core: &Arc<Core>) -> PathTest {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = Instant::now() + TEST_TIMEOUT;
     let connections = core.other_members().into_iter().map(async |(peer, node)| {
         let result = timeout_at(deadline, core.peers.test_connection(peer, &node)).await;
         let result = result.unwrap_or_else(|_| Err("no answer in time".to_owned()));
@@ -115,11 +115,11 @@ async fn follow_path(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, 
     }
     // Under load the nodes have signed a larger tree already, and its checkpoint is the proof.
     let (size, checkpoints) = (core.applied_size(), &core.disk.checkpoints);
-    let before = checkpoints.newest_size();
+    let old_size = checkpoints.newest_size();
     let is_signed = || async {
         !core.leads()
-            || checkpoints.newest_size() > before
-            || (size == before && rounds::sign_again(core, size).await)
+            || checkpoints.newest_size() > old_size
+            || (size == old_size && rounds::sign_again(core, size).await)
     };
     if !retry_until(deadline, is_signed).await {
         return Err((Cause::TestUnsigned, "no majority signs its tree in a test"));
@@ -147,7 +147,7 @@ async fn write_files(core: &Arc<Core>) -> bool {
 async fn retry_until<F: Future<Output = bool>>(deadline: Instant, step: impl Fn() -> F) -> bool {
     let repeating = async {
         while !step().await {
-            sleep(RETRY).await;
+            sleep(RETRY_PAUSE).await;
         }
     };
     timeout_at(deadline, repeating).await.is_ok()

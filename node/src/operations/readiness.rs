@@ -116,52 +116,52 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
     let status = core.replica.status();
     let initialized = !status.members.nodes.is_empty();
     let check = |name, verdict| ReadinessCheck { name, verdict };
-    let simple =
+    let fail_if =
         |name, has_failed, cause, why| check(name, Readiness::failed_if(has_failed, cause, why));
     vec![
-        simple(
+        fail_if(
             NodeCheck::Running,
             core.draining.is_cancelled(),
             Cause::Stopping,
             "shutting down",
         ),
-        check(NodeCheck::TakingSubmissions, taking_submissions(core)),
-        check(NodeCheck::Store, store(core)),
+        check(NodeCheck::TakingSubmissions, check_intake(core)),
+        check(NodeCheck::Store, check_store(core)),
         check(
             NodeCheck::Initialized,
-            has_begun(
+            check_initialized(
                 initialized,
                 core.lost_directory.load(Ordering::Relaxed),
                 &core.whoami.id,
             ),
         ),
-        check(NodeCheck::CaughtUp, caught_up(core, &status)),
-        simple(
+        check(NodeCheck::CaughtUp, check_caught_up(core, &status)),
+        fail_if(
             NodeCheck::Member,
             initialized && !status.members.voters.contains(&status.ordinal),
             Cause::NoVote,
             "no vote",
         ),
-        check(NodeCheck::Cosigning, cosigning(core)),
+        check(NodeCheck::Cosigning, check_cosigning(core)),
         check(NodeCheck::Clock, ClockLead::measure(core).check()),
         check(NodeCheck::LogTime, log_time::check(core)),
-        check(NodeCheck::Address, own_address(core, &status)),
+        check(NodeCheck::Address, check_address(core, &status)),
         check(
             NodeCheck::Links,
             links::check(&core.replica.links(), &status),
         ),
-        check(NodeCheck::Certificates, certificates(core)),
-        check(NodeCheck::Commits, commits(core, &status)),
-        check(NodeCheck::Receipts, receipts(core)),
-        check(NodeCheck::Build, build(core, &status)),
-        simple(
+        check(NodeCheck::Certificates, check_expiry(core)),
+        check(NodeCheck::Commits, check_commits(core, &status)),
+        check(NodeCheck::Receipts, check_receipts(core)),
+        check(NodeCheck::Build, check_build(core, &status)),
+        fail_if(
             NodeCheck::Log,
             core.disk.retired.is_retired(),
             Cause::LogReplaced,
             "this log was replaced by a recovery and continues under another origin",
         ),
-        check(NodeCheck::Leader, leader(core, &status)),
-        check(NodeCheck::LinearizableRead, read(core)),
+        check(NodeCheck::Leader, check_leader(core, &status)),
+        check(NodeCheck::LinearizableRead, check_read(core)),
     ]
 }
 
@@ -172,14 +172,14 @@ pub(crate) fn all_passed(checks: &[ReadinessCheck]) -> bool {
 
 /// Removes the checks that need other nodes. A node that passes the rest can serve the pages and its last results.
 pub(crate) fn local_only(mut checks: Vec<ReadinessCheck>) -> Vec<ReadinessCheck> {
-    let needs_others = [
+    let cluster_checks = [
         NodeCheck::Links,
         NodeCheck::Commits,
         NodeCheck::Leader,
         NodeCheck::LinearizableRead,
         NodeCheck::Build,
     ];
-    checks.retain(|check| !needs_others.contains(&check.name));
+    checks.retain(|check| !cluster_checks.contains(&check.name));
     checks
 }
 
@@ -196,7 +196,7 @@ pub(crate) fn report(checks: &[ReadinessCheck]) -> String {
     checks.iter().map(line).collect()
 }
 
-fn taking_submissions(core: &Core) -> Readiness {
+fn check_intake(core: &Core) -> Readiness {
     if core.refill.is_closed() {
         let why = "takes only lost reports until `tally recover start` has ended; if it was interrupted, run it again";
         return Readiness::Failed(Cause::Refilling, why.to_owned());
@@ -207,7 +207,7 @@ fn taking_submissions(core: &Core) -> Readiness {
 
 /// A node without a log is new or has lost its data directory. If it lost the directory, the other members still expect
 /// the earlier one.
-fn has_begun(initialized: bool, lost_directory: bool, id: &str) -> Readiness {
+fn check_initialized(initialized: bool, lost_directory: bool, id: &str) -> Readiness {
     match (initialized, lost_directory) {
         (true, _) => Readiness::Passed,
         (false, false) => Readiness::Failed(
@@ -224,7 +224,7 @@ fn has_begun(initialized: bool, lost_directory: bool, id: &str) -> Readiness {
 }
 
 /// A node with a full, slow or stalled disk still serves reads, so it stays ready.
-fn store(core: &Core) -> Readiness {
+fn check_store(core: &Core) -> Readiness {
     let (stall, flush) = (core.disk_stall(), core.replica.flush_time());
     if core.observed().has_deleted_files {
         let why = "files were deleted, so the node cannot start again; do not restart it, but save a backup and replace it";
@@ -253,16 +253,16 @@ fn store(core: &Core) -> Readiness {
     }
 }
 
-fn caught_up(core: &Core, status: &ReplicaStatus) -> Readiness {
+fn check_caught_up(core: &Core, status: &ReplicaStatus) -> Readiness {
     let applied = status.applied.unwrap_or_default();
     let observed = core.observed();
-    let known = status
+    let committed = status
         .committed
         .unwrap_or_default()
         .max(observed.committed());
     // Under load, some entries are always in progress. If a leader has confirmed this node's state, none is missing.
     let stuck = observed.has_leader(core.uptime()) && observed.unconfirmed().is_some();
-    check_lag(known.saturating_sub(applied), stuck)
+    check_lag(committed.saturating_sub(applied), stuck)
 }
 
 fn check_lag(entries: u64, stuck: bool) -> Readiness {
@@ -274,7 +274,7 @@ fn check_lag(entries: u64, stuck: bool) -> Readiness {
 }
 
 /// Whether this node signs the trees that cosigning rounds send it.
-fn cosigning(core: &Core) -> Readiness {
+fn check_cosigning(core: &Core) -> Readiness {
     if let Some(stop) = core.disk.cosigner.stopped() {
         return Readiness::Failed(Cause::CosigningStopped, stop.reason);
     }
@@ -324,13 +324,13 @@ fn check_refusals(reason: Refusal, seconds: u64) -> Readiness {
 }
 
 /// A node is ready only after another member has told it which builds may take part.
-fn build(core: &Core, status: &ReplicaStatus) -> Readiness {
-    let (freeze, own) = (&core.disk.freeze, crate::build());
-    if freeze.check_build(own).is_err() {
+fn check_build(core: &Core, status: &ReplicaStatus) -> Readiness {
+    let (freeze, build) = (&core.disk.freeze, crate::build());
+    if freeze.check_build(build).is_err() {
         return Readiness::Warning(
             Cause::BuildExcluded,
             format!(
-                "the cluster is frozen at {}, and this is {own}: the node keeps running but cannot start again",
+                "the cluster is frozen at {}, and this is {build}: the node keeps running but cannot start again",
                 freeze.allowed().join(" and ")
             ),
         );
@@ -342,25 +342,25 @@ fn build(core: &Core, status: &ReplicaStatus) -> Readiness {
     )
 }
 
-fn own_address(core: &Core, status: &ReplicaStatus) -> Readiness {
+fn check_address(core: &Core, status: &ReplicaStatus) -> Readiness {
     // If it leads nevertheless, no other node can, and it is the only one that records.
     let is_recording = core.leads() && core.has_leader();
     let is_unreachable = !is_recording && core.observed().is_unreachable(core.uptime());
     let member = status.members.nodes.get(&status.ordinal);
     member.map_or(Readiness::Passed, |member| {
-        address(&core.whoami, member, is_unreachable)
+        compare_addresses(&core.whoami, member, is_unreachable)
     })
 }
 
 /// Other nodes and clients use the address in the member list, whatever this node's configuration says.
-fn address(own: &Whoami, member: &PeerNode, is_unreachable: bool) -> Readiness {
-    let peers = (own.peer_address.as_str(), member.peer_address.as_str());
-    let api = (own.api_address.as_str(), member.api_address.as_str());
+fn compare_addresses(whoami: &Whoami, member: &PeerNode, is_unreachable: bool) -> Readiness {
+    let peers = (whoami.peer_address.as_str(), member.peer_address.as_str());
+    let api = (whoami.api_address.as_str(), member.api_address.as_str());
     let moved = [("peers", peers), ("api", api)].into_iter();
     let moved: Vec<String> = moved
-        .filter(|(_, (configured, known))| configured != known)
-        .map(|(section, (configured, known))| {
-            format!("`{section}.advertise` is {configured}, but the member list has {known}")
+        .filter(|(_, (configured, listed))| configured != listed)
+        .map(|(section, (configured, listed))| {
+            format!("`{section}.advertise` is {configured}, but the member list has {listed}")
         })
         .collect();
     match (moved.is_empty(), is_unreachable) {
@@ -390,12 +390,12 @@ fn address(own: &Whoami, member: &PeerNode, is_unreachable: bool) -> Readiness {
 /// When the first of this node's certificates expires, in Unix seconds.
 pub(crate) fn first_expiry(core: &Core) -> Option<u64> {
     let expiry = &core.metrics.certificate_expiry;
-    let known = CertificateUse::ALL.iter().map(|usage| expiry.get(*usage));
-    known.filter(|expires| *expires > 0).min()
+    let expiries = CertificateUse::ALL.iter().map(|usage| expiry.get(*usage));
+    expiries.filter(|expires| *expires > 0).min()
 }
 
 /// Only warns, because open connections still work, and may be the only ones that give receipts.
-fn certificates(core: &Core) -> Readiness {
+fn check_expiry(core: &Core) -> Readiness {
     if first_expiry(core).is_none_or(|expires| expires >= core.now_seconds()) {
         return Readiness::Passed;
     }
@@ -405,7 +405,7 @@ fn certificates(core: &Core) -> Readiness {
 }
 
 /// Fails while entries wait and none is committed. Under load some always wait.
-fn commits(core: &Core, status: &ReplicaStatus) -> Readiness {
+fn check_commits(core: &Core, status: &ReplicaStatus) -> Readiness {
     let (logged, now) = (status.last_log.unwrap_or_default(), core.uptime());
     let mut observed = core.observed();
     let committed = observed
@@ -424,7 +424,7 @@ fn commits(core: &Core, status: &ReplicaStatus) -> Readiness {
 }
 
 /// Warns about recorded reports that get no receipt. The node continues to accept others.
-fn receipts(core: &Core) -> Readiness {
+fn check_receipts(core: &Core) -> Readiness {
     let since = core.observed().receipts.since();
     let waited = since.map_or(Duration::ZERO, |since| core.uptime().saturating_sub(since));
     if waited <= MAX_RECEIPT_WAIT {
@@ -441,17 +441,17 @@ fn receipts(core: &Core) -> Readiness {
     )
 }
 
-fn leader(core: &Core, status: &ReplicaStatus) -> Readiness {
+fn check_leader(core: &Core, status: &ReplicaStatus) -> Readiness {
     let now = core.uptime();
     let observed = core.observed();
-    let known = match status.leader {
+    let leader = match status.leader {
         None => LeaderStatus::Unknown,
         Some(_) if observed.has_leader(now) => LeaderStatus::Proven,
         Some(_) => LeaderStatus::Silent,
     };
     let voters = &status.members.voters;
-    let present = observed.present(voters, status.ordinal, now);
-    check_leader_status(known, present, voters.len())
+    let present = observed.count_present(voters, status.ordinal, now);
+    check_leader_status(leader, present, voters.len())
 }
 
 /// What this node knows about the leader.
@@ -483,7 +483,7 @@ fn check_leader_status(leader: LeaderStatus, present: usize, voters: usize) -> R
     }
 }
 
-fn read(core: &Core) -> Readiness {
+fn check_read(core: &Core) -> Readiness {
     let observed = core.observed();
     let unconfirmed = observed.unconfirmed();
     unconfirmed.map_or(Readiness::Passed, |why| {
@@ -552,12 +552,12 @@ mod tests {
 
     #[test]
     fn a_node_that_lost_its_directory_is_not_told_to_begin() {
-        assert_eq!(has_begun(true, false, "n3"), Readiness::Passed);
+        assert_eq!(check_initialized(true, false, "n3"), Readiness::Passed);
         assert_eq!(
-            has_begun(false, false, "n3"),
+            check_initialized(false, false, "n3"),
             failed(Cause::AwaitsInit, "waits for `tally cluster init`")
         );
-        let lost = has_begun(false, true, "n3");
+        let lost = check_initialized(false, true, "n3");
         assert!(
             matches!(&lost, Readiness::Failed(_, why) if why.contains("`tally cluster replace n3 --by SPARE`")),
             "{lost:?}"
@@ -609,19 +609,22 @@ mod tests {
             api_address: "127.0.0.1:7120".to_owned(),
             incarnation: String::new(),
         };
-        assert_eq!(address(&own(7_121), &member, false), Readiness::Passed);
+        assert_eq!(
+            compare_addresses(&own(7_121), &member, false),
+            Readiness::Passed
+        );
         let moved = "`peers.advertise` is 127.0.0.1:9121, but the member list has 127.0.0.1:7121";
-        let verdict = address(&own(9_121), &member, false);
+        let verdict = compare_addresses(&own(9_121), &member, false);
         assert!(
             matches!(&verdict, Readiness::Warning(_, why) if why.starts_with(moved)),
             "{verdict:?}"
         );
-        let verdict = address(&own(9_121), &member, true);
+        let verdict = compare_addresses(&own(9_121), &member, true);
         assert!(
             matches!(&verdict, Readiness::Failed(_, why) if why.starts_with(moved)),
             "{verdict:?}"
         );
-        let verdict = address(&own(7_121), &member, true);
+        let verdict = compare_addresses(&own(7_121), &member, true);
         assert!(
             matches!(&verdict, Readiness::Failed(_, why) if why.contains("do not reach it at 127.0.0.1:7121")),
             "{verdict:?}"

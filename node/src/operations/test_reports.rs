@@ -7,7 +7,7 @@ use receipt::Leaf;
 use crate::Core;
 
 /// How many of the canary's reports are read. Two are judged, and the newest may not have its receipt yet.
-const CANARY_REPORTS: usize = 3;
+const MAX_REPORTS: usize = 3;
 
 /// Follows the canary's chain of reports backwards.
 pub(crate) fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<CanaryReports, Fault> {
@@ -18,7 +18,7 @@ pub(crate) fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<CanaryR
     };
     let (mut ages, now) = (Vec::new(), core.now_seconds());
     let mut next = view.head(&unit.id)?.map(|head| head.index);
-    for _ in 0..CANARY_REPORTS {
+    for _ in 0..MAX_REPORTS {
         let Some(index) = next else { break };
         let entry = view.leaf(index)?.unwrap_or_default();
         let Ok((Leaf::Submission(report), _)) = Leaf::parse_entry(&entry) else {

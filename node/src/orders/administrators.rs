@@ -18,8 +18,8 @@ pub(crate) fn have_signed<T: Tables>(view: &View<'_, T>, note: &SignedNote) -> R
 pub(crate) fn signed_by(note: &SignedNote, keys: &[VerifierKey]) -> bool {
     let lines = note.signatures();
     keys.iter().any(|key| {
-        let mut own = lines.iter().filter(|line| key.claims(line));
-        own.any(|line| key.verifies(note.text(), line))
+        let mut key_lines = lines.iter().filter(|line| key.claims(line));
+        key_lines.any(|line| key.verifies(note.text(), line))
     })
 }
 

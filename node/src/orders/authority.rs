@@ -34,19 +34,19 @@ pub(crate) struct SignedOrder {
 /// cluster uses its own newest state, because it must still be possible to stop it in an orderly way. The answer then
 /// tells the administrator so.
 pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder, OrderError> {
-    let (order, note) = read_unexpired(core, bytes)?;
+    let (order, note) = parse_unexpired(core, bytes)?;
     let confirmed = barrier::wait(core).await;
     let unconfirmed_for = |_cut_off| core.observed().unconfirmed_for(core.uptime());
     let unconfirmed = confirmed.err().map(unconfirmed_for);
-    let signed = note.clone();
-    let signed = core.read(move |_, view| administrators::have_signed(view, &signed));
-    if !signed.await? {
+    let copy = note.clone();
+    let is_admin = core.read(move |_, view| administrators::have_signed(view, &copy));
+    if !is_admin.await? {
         return Err(no_authority().into());
     }
-    let text = *note.text_hash().as_bytes();
+    let text_hash = *note.text_hash().as_bytes();
     if !core
         .orders
-        .insert_new(text, order.until, core.clock.seconds())
+        .insert_new(text_hash, order.until, core.clock.seconds())
     {
         let what = "this order was given before";
         let advice = "check the cluster's status and give a new one";
@@ -71,7 +71,7 @@ pub(crate) fn verify_founding(
     if bytes.is_empty() {
         return Err(no_authority());
     }
-    let (order, note) = read(core, bytes)?;
+    let (order, note) = parse_order(core, bytes)?;
     if order.verb != OrderVerb::Found(members) {
         return Err(OrderRefusal::new(
             "other_members",
@@ -95,7 +95,7 @@ pub(crate) async fn verify_succession(
     bytes: &[u8],
     manifest: &Manifest,
 ) -> Result<(), OrderError> {
-    let (_, note) = read(core, bytes)?;
+    let (_, note) = parse_order(core, bytes)?;
     let admins: Vec<VerifierKey> = manifest.keys_of(Role::Admin).cloned().collect();
     let remaining = core.read(move |_, view| {
         let mut remaining = Vec::new();
@@ -124,7 +124,7 @@ pub(crate) fn verify_join(
     bytes: &[u8],
     election: &Election,
 ) -> Result<(), OrderRefusal> {
-    let (order, note) = read_unexpired(core, bytes)?;
+    let (order, note) = parse_unexpired(core, bytes)?;
     let OrderVerb::Add {
         ordinal,
         incarnation,
@@ -137,13 +137,13 @@ pub(crate) fn verify_join(
             "use the order that `tally cluster add` returned",
         ));
     };
-    let own = core.disk.incarnation.to_string();
-    if *ordinal != core.whoami.ordinal || *incarnation != own {
+    let own_incarnation = core.disk.incarnation.to_string();
+    if *ordinal != core.whoami.ordinal || *incarnation != own_incarnation {
         return Err(OrderRefusal::new(
             "other_directory",
             format!(
                 "the order admits node {ordinal} with data directory {incarnation}; this is node \
-                 {} with {own}",
+                 {} with {own_incarnation}",
                 core.whoami.ordinal
             ),
             "a directory is admitted only once; add the node with its current directory",
@@ -154,8 +154,8 @@ pub(crate) fn verify_join(
     };
     let manifest: &Manifest = version.manifest();
     let admins: Vec<VerifierKey> = manifest.keys_of(Role::Admin).cloned().collect();
-    let leaders: Vec<VerifierKey> = manifest.nodes.iter().map(|line| line.log.clone()).collect();
-    if !signed_by(&note, &admins) || !signed_by(&note, &leaders) {
+    let log_keys: Vec<VerifierKey> = manifest.nodes.iter().map(|line| line.log.clone()).collect();
+    if !signed_by(&note, &admins) || !signed_by(&note, &log_keys) {
         return Err(OrderRefusal::new(
             "not_countersigned",
             "an administrator of the manifest and a node of it must both have signed the order",
@@ -172,14 +172,14 @@ pub(crate) fn verify_join(
 }
 
 /// Reads an order of this election that has not expired.
-fn read_unexpired(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRefusal> {
-    let (order, note) = read(core, bytes)?;
+fn parse_unexpired(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRefusal> {
+    let (order, note) = parse_order(core, bytes)?;
     check_expiry(order.until, core.clock.seconds())?;
     Ok((order, note))
 }
 
 /// Reads an order of this election.
-fn read(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRefusal> {
+fn parse_order(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRefusal> {
     let note = SignedNote::parse(bytes).map_err(|error| malformed(error.to_string()))?;
     let order = Order::parse(note.text()).map_err(|error| malformed(error.to_string()))?;
     check_election(core, &order.header)?;

@@ -11,14 +11,14 @@ use super::rules::ManifestMembers;
 use crate::Core;
 
 /// Adds a member, gives votes to exactly the named members, or removes a member. The change is based on the membership
-/// at log position `expects`. A majority has confirmed `manifest`.
+/// at log position `expected`. A majority has confirmed `manifest`.
 pub(crate) async fn change(
     core: &Core,
     manifest: &ManifestMembers,
-    expects: u64,
+    expected: u64,
     verb: &OrderVerb,
 ) -> Result<(), OrderRefusal> {
-    let (replica, leader) = (&core.replica, cluster_status(core, Some(manifest)));
+    let (replica, status) = (&core.replica, cluster_status(core, Some(manifest)));
     let changed = match verb {
         OrderVerb::Add {
             ordinal,
@@ -32,18 +32,18 @@ pub(crate) async fn change(
                 api_address: api_address.clone(),
                 incarnation: incarnation.clone(),
             };
-            replica.add_learner(expects, *ordinal, node).await
+            replica.add_learner(expected, *ordinal, node).await
         }
         OrderVerb::Voters(voters) => {
-            manifest.check_voters(voters, &leader)?;
+            manifest.check_voters(voters, &status)?;
             let voters = voters.clone();
             replica
-                .change_voters(expects, voters, FormerVoter::Leaves)
+                .change_voters(expected, voters, FormerVoter::Leaves)
                 .await
         }
         OrderVerb::Leave(ordinal) => {
-            manifest.check_leave(*ordinal, &leader)?;
-            replica.remove_learner(expects, *ordinal).await
+            manifest.check_leave(*ordinal, &status)?;
+            replica.remove_learner(expected, *ordinal).await
         }
         OrderVerb::Found(_)
         | OrderVerb::Drain(_)
@@ -78,17 +78,17 @@ pub(crate) fn order_refusal(core: &Core, error: &replica::Error) -> OrderRefusal
     OrderRefusal::new(code, what, advice)
 }
 
-fn describe_members(leader: &NodeStatus) -> String {
+fn describe_members(status: &NodeStatus) -> String {
     let names_of = |voting: bool| {
-        let members = leader.members.iter().filter(|it| it.voter == voting);
+        let members = status.members.iter().filter(|it| it.voter == voting);
         let names: Vec<&str> = members.map(|member| member.name.as_str()).collect();
         names.join(", ")
     };
-    let (voters, others) = (names_of(true), names_of(false));
-    if others.is_empty() {
+    let (voters, learners) = (names_of(true), names_of(false));
+    if learners.is_empty() {
         format!("now {voters} vote")
     } else {
-        format!("now {voters} vote and {others} follow without a vote")
+        format!("now {voters} vote and {learners} follow without a vote")
     }
 }
 

@@ -21,22 +21,22 @@ pub(crate) enum NextLevel {
     /// An administrator currently allows several builds.
     Upgrading,
     /// The level will be raised after this time.
-    In(RuleLevel, Duration),
+    After(RuleLevel, Duration),
 }
 
 /// Whether the members support a higher level than `current`.
-pub(crate) fn next(core: &Core, current: RuleLevel) -> NextLevel {
-    let others = core.other_members();
+pub(crate) fn next_level(core: &Core, current: RuleLevel) -> NextLevel {
+    let peers = core.other_members();
     let (level, since) = {
         let mut observed = core.observed();
-        observed.common_level(others.iter().map(|(peer, _)| *peer), core.uptime())
+        observed.common_level(peers.iter().map(|(peer, _)| *peer), core.uptime())
     };
     if level <= current {
         NextLevel::Unknown
     } else if core.disk.freeze.allowed().len() > 1 {
         NextLevel::Upgrading
     } else {
-        NextLevel::In(level, core.rollback_window.saturating_sub(since))
+        NextLevel::After(level, core.rollback_window.saturating_sub(since))
     }
 }
 
@@ -52,15 +52,15 @@ pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
         let required = blocking::in_place(|| core.disk.directory.require_rule_level(current.get()));
         required.unwrap_or_else(|error| core.fail_on_disk_error(&error));
     }
-    let NextLevel::In(level, Duration::ZERO) = next(core, current) else {
+    let NextLevel::After(level, Duration::ZERO) = next_level(core, current) else {
         return Ok(());
     };
-    let others = core.other_members().into_iter().map(|(peer, _)| peer);
-    if !core.observed().has_fresh_levels(others, core.uptime()) {
+    let peers = core.other_members().into_iter().map(|(peer, _)| peer);
+    if !core.observed().has_fresh_levels(peers, core.uptime()) {
         return Ok(());
     }
-    let own = Some(core.whoami.ordinal);
-    if core.replica.read_status(|status| status.leader != own) || !core.has_begun()? {
+    let own_id = Some(core.whoami.ordinal);
+    if core.replica.read_status(|status| status.leader != own_id) || !core.has_begun()? {
         return Ok(());
     }
     let empty_note = Command::note(core.command_time(), Vec::new());

@@ -71,9 +71,9 @@ impl ManifestMembers {
     pub(crate) fn check_voters(
         &self,
         voters: &BTreeSet<u64>,
-        leader: &NodeStatus,
+        status: &NodeStatus,
     ) -> Result<(), OrderRefusal> {
-        let current_voters = members::voters(leader);
+        let current_voters = members::voters(status);
         for voter in voters {
             self.check_not_departed(*voter)?;
             if self.line_kind(*voter) != "node" {
@@ -88,11 +88,11 @@ impl ManifestMembers {
             }
         }
         let mut dropped = current_voters.difference(voters);
-        if let Some(needed) = dropped.find(|voter| self.line_kind(**voter) == "node") {
+        if let Some(ordinal) = dropped.find(|voter| self.line_kind(**voter) == "node") {
             return Err(OrderRefusal::new(
                 "still_counts",
                 format!(
-                    "node {needed} has a node line in manifest version {}: receipts count it, so it \
+                    "node {ordinal} has a node line in manifest version {}: receipts count it, so it \
                      keeps its vote",
                     self.version()
                 ),
@@ -100,9 +100,9 @@ impl ManifestMembers {
             ));
         }
         for voter in voters.difference(&current_voters) {
-            check_caught_up(*voter, leader)?;
+            check_caught_up(*voter, status)?;
         }
-        if !majority_answers(leader, voters) {
+        if !majority_answers(status, voters) {
             return Err(OrderRefusal::new(
                 "no_majority",
                 "fewer than a majority of the new voters answer",
@@ -116,9 +116,9 @@ impl ManifestMembers {
     pub(crate) fn check_leave(
         &self,
         ordinal: u64,
-        leader: &NodeStatus,
+        status: &NodeStatus,
     ) -> Result<(), OrderRefusal> {
-        if members::voters(leader).contains(&ordinal) {
+        if members::voters(status).contains(&ordinal) {
             return Err(OrderRefusal::new(
                 "votes",
                 format!("node {ordinal} votes"),
@@ -167,15 +167,15 @@ fn ordinals(manifest: &Manifest) -> BTreeSet<u64> {
 }
 
 /// Checks whether a member is close enough behind the leader to vote or lead.
-pub(crate) fn check_caught_up(ordinal: u64, leader: &NodeStatus) -> Result<(), OrderRefusal> {
-    let Some(member) = members::member(leader, ordinal) else {
+pub(crate) fn check_caught_up(ordinal: u64, status: &NodeStatus) -> Result<(), OrderRefusal> {
+    let Some(member) = members::member(status, ordinal) else {
         return Err(OrderRefusal::new(
             "no_member",
             format!("node {ordinal} is not a member yet"),
             "add it first",
         ));
     };
-    if is_near(leader, member) {
+    if is_near(status, member) {
         return Ok(());
     }
     Err(OrderRefusal::new(
@@ -183,7 +183,7 @@ pub(crate) fn check_caught_up(ordinal: u64, leader: &NodeStatus) -> Result<(), O
         format!(
             "node {ordinal} has the log up to {}, the leader up to {}, or it does not answer",
             member.matched_index.unwrap_or_default(),
-            leader.last_log_index
+            status.last_log_index
         ),
         "wait until it has caught up",
     ))

@@ -17,10 +17,10 @@ pub(crate) struct SeenOrders {
 
 impl SeenOrders {
     /// Records an order by the hash of its text. Returns whether it is new.
-    pub(crate) fn insert_new(&self, text: [u8; 32], until: UnixSeconds, now: UnixSeconds) -> bool {
+    pub(crate) fn insert_new(&self, hash: [u8; 32], until: UnixSeconds, now: UnixSeconds) -> bool {
         let mut orders = lock(&self.orders);
         orders.retain(|_, until| *until >= now);
-        orders.insert(text, until).is_none()
+        orders.insert(hash, until).is_none()
     }
 }
 

@@ -12,14 +12,14 @@ pub(crate) struct Backlog {
 }
 
 impl Backlog {
-    /// Compares both counts. Returns since when `wanted` has been ahead of `done` without any progress; `None` if
+    /// Compares both counts. Returns since when `total` has been ahead of `done` without any progress; `None` if
     /// nothing waits. `now` is the time since any fixed instant.
-    pub(crate) fn update(&mut self, wanted: u64, done: u64, now: Duration) -> Option<Duration> {
-        let progress = done != self.done;
+    pub(crate) fn update(&mut self, total: u64, done: u64, now: Duration) -> Option<Duration> {
+        let has_progress = done != self.done;
         self.done = done;
-        self.since = if wanted <= done {
+        self.since = if total <= done {
             None
-        } else if progress {
+        } else if has_progress {
             Some(now)
         } else {
             self.since.or(Some(now))
@@ -41,7 +41,7 @@ mod tests {
     fn only_a_backlog_without_progress_grows_old() {
         let at = Duration::from_secs;
         let mut backlog = Backlog::default();
-        for (wanted, done, now, since) in [
+        for (total, done, now, since) in [
             (0, 0, 1, None),
             // This process has never done any work, but the wait begins all the same.
             (7, 0, 2, Some(2)),
@@ -53,11 +53,7 @@ mod tests {
             (190, 190, 96, None),
             (191, 190, 500, Some(500)),
         ] {
-            assert_eq!(
-                backlog.update(wanted, done, at(now)),
-                since.map(at),
-                "{now}"
-            );
+            assert_eq!(backlog.update(total, done, at(now)), since.map(at), "{now}");
         }
         assert_eq!(backlog.since(), Some(at(500)));
     }

@@ -14,13 +14,13 @@ pub(crate) struct Interrupted;
 pub(crate) async fn run<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Interrupted> {
-    let (sender, done) = oneshot::channel();
+    let (sender, receiver) = oneshot::channel();
     let work: Box<dyn FnOnce() + Send> = Box::new(move || {
         // This fails if the caller no longer waits.
-        let _taken = sender.send(work());
+        let _ = sender.send(work());
     });
     drop(tokio::task::spawn_blocking(work));
-    done.await.map_err(|_dropped| Interrupted)
+    receiver.await.map_err(|_dropped| Interrupted)
 }
 
 /// Does rare disk work for a caller that cannot await. If this thread serves calls, another thread takes them over
@@ -48,16 +48,16 @@ mod tests {
     #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
     async fn in_place_lets_other_tasks_of_the_only_worker_run() {
         let waiting = tokio::spawn(async {
-            let (sender, done) = std::sync::mpsc::channel();
+            let (sender, receiver) = std::sync::mpsc::channel();
             tokio::spawn(async move { sender.send(7) });
-            in_place(|| done.recv())
+            in_place(|| receiver.recv())
         });
         assert_eq!(waiting.await.unwrap(), Ok(7));
     }
 
     #[tokio::test]
     async fn work_goes_on_when_nobody_waits() {
-        let (sender, done) = oneshot::channel();
+        let (sender, receiver) = oneshot::channel();
         let (begin, begun) = std::sync::mpsc::channel::<()>();
         let waiting = tokio::spawn(run(move || {
             begun.recv().ok();
@@ -66,6 +66,6 @@ mod tests {
         tokio::task::yield_now().await;
         waiting.abort();
         begin.send(()).unwrap();
-        assert_eq!(done.await, Ok(7));
+        assert_eq!(receiver.await, Ok(7));
     }
 }

@@ -11,19 +11,19 @@ use crate::process::start_error::StartError;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Exposure {
     /// The node does not start. A node that has never run serves nobody yet, so refusing is safe.
-    Refused,
+    Refuse,
     /// The node starts, and logs a warning each time. A node of an earlier release ran with these files and must not
     /// fail to start on the night of the caucuses. The next release will refuse them here, too.
-    Reported,
+    Warn,
 }
 
 impl Exposure {
     /// The rule for the node with this data directory.
     pub(crate) fn for_data_dir(data_dir: &Path) -> Self {
         if data_dir.join("identity").exists() {
-            Self::Reported
+            Self::Warn
         } else {
-            Self::Refused
+            Self::Refuse
         }
     }
 
@@ -39,7 +39,7 @@ impl Exposure {
         };
         // Containers get their secrets as files that are mounted read-only. The operator who starts the container
         // chooses their mode, and often no other user exists in it.
-        if self == Self::Refused && !exposed.is_read_only() {
+        if self == Self::Refuse && !exposed.is_read_only() {
             return Err(StartError::credential(what, file, exposed));
         }
         let file = file.display();

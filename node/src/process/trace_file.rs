@@ -24,14 +24,14 @@ pub(crate) struct TraceFile {
 }
 
 /// The part of a line that identifies a start.
-const START: &str = r#""event":"started""#;
+const START_EVENT: &str = r#""event":"started""#;
 
 impl TraceFile {
     /// Opens the file to append to it, and creates it if absent. The starts in the file are counted to give this one
     /// its number.
     pub(crate) fn open(path: &Path, node: u64, clock: Arc<dyn Clock>) -> io::Result<Self> {
-        let before = match std::fs::read_to_string(path) {
-            Ok(text) => text.matches(START).count(),
+        let start_count = match std::fs::read_to_string(path) {
+            Ok(text) => text.matches(START_EVENT).count(),
             Err(error) if error.kind() == io::ErrorKind::NotFound => 0,
             Err(error) => return Err(error),
         };
@@ -40,7 +40,9 @@ impl TraceFile {
             file: Mutex::new(append_to(path)?),
             clock,
             node,
-            incarnation: u64::try_from(before).unwrap_or(u64::MAX).saturating_add(1),
+            incarnation: u64::try_from(start_count)
+                .unwrap_or(u64::MAX)
+                .saturating_add(1),
         })
     }
 
@@ -58,9 +60,9 @@ impl TraceFile {
     fn write(&self, event: &Event) {
         let mut file = lock(&self.file);
         // The time is read under the lock, so that times within the file never decrease.
-        let at = self.clock.since_epoch().as_micros();
-        let at = u64::try_from(at).unwrap_or(u64::MAX);
-        let mut line = event.line(at, self.node, self.incarnation);
+        let micros = self.clock.since_epoch().as_micros();
+        let micros = u64::try_from(micros).unwrap_or(u64::MAX);
+        let mut line = event.line(micros, self.node, self.incarnation);
         line.push('\n');
         if let Err(error) = file.write_all(line.as_bytes()) {
             tracing::warn!(%error, "an event is missing from the trace");
@@ -80,8 +82,8 @@ pub(crate) struct TracingObserver {
 }
 
 impl replica::Observer for TracingObserver {
-    fn applied(&self, _entries: usize, took: Duration) {
-        self.metrics.apply_duration.observe(took);
+    fn applied(&self, _entries: usize, duration: Duration) {
+        self.metrics.apply_duration.observe(duration);
     }
 
     fn on_event(&self, event: &Event) {

@@ -106,7 +106,7 @@ struct Ports {
     /// The operations port and the pages.
     side_handle: Handle<SocketAddr>,
     peers: CancellationToken,
-    others: Vec<(&'static str, JoinHandle<()>)>,
+    other_tasks: Vec<(&'static str, JoinHandle<()>)>,
 }
 
 /// The routes of each HTTP port, and the admission rules for the routes of the API and the pages.
@@ -126,13 +126,13 @@ const CLOSE_TIMEOUT: Duration = Duration::from_millis(200);
 impl Parts {
     /// The parts of the machine that the process runs on.
     pub fn for_this_machine() -> Result<Self, StartError> {
-        let random = |bytes: &mut [u8]| {
+        let fill_random = |bytes: &mut [u8]| {
             let result = getrandom::fill(bytes);
             result.map_err(|error| StartError::system("draw random bytes", error.to_string()))
         };
         let (mut seed, mut incarnation) = ([0; 8], [0; 16]);
-        random(&mut seed)?;
-        random(&mut incarnation)?;
+        fill_random(&mut seed)?;
+        fill_random(&mut incarnation)?;
         let seed = u64::from_le_bytes(seed);
         Ok(Self {
             clock: Arc::new(SystemClock),
@@ -144,11 +144,11 @@ impl Parts {
 
 /// Checks the configured keys and certificates in the same way as a start. It changes nothing.
 pub fn check(config: &Config) -> Result<(), StartError> {
-    let _first = rustls::crypto::aws_lc_rs::default_provider().install_default();
+    let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let exposure = Exposure::for_data_dir(&config.data_dir);
     NodeKeys::load(config, exposure)?;
     PeerCredentials::load(&config.peers, exposure)?;
-    tls::api(&config.api, exposure)?;
+    tls::load_api(&config.api, exposure)?;
     MetricsToken::load(&config.operations, exposure)?;
     Ok(())
 }
@@ -168,13 +168,13 @@ impl Node {
 
     async fn open_node(mut config: Config, parts: Parts) -> Result<RunningNode, StartError> {
         // All listeners share one cryptography provider. On a second start in one process, it is already installed.
-        let _first = rustls::crypto::aws_lc_rs::default_provider().install_default();
+        let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let exposure = Exposure::for_data_dir(&config.data_dir);
         let keys = NodeKeys::load(&config, exposure)?;
         let peer_credentials = PeerCredentials::load(&config.peers, exposure)?;
         let token = MetricsToken::load(&config.operations, exposure)?;
         let listeners = Listeners::bind(&config)?;
-        let metrics = Arc::new(metrics()?);
+        let metrics = Arc::new(new_metrics()?);
         config.limits.connections = open_files::raise_limit(config.limits.connections)?;
         let whoami = whoami(&config, &keys, &peer_credentials);
         let disk = open::open(&config, &whoami, keys, &metrics, parts.incarnation)?;
@@ -185,7 +185,7 @@ impl Node {
             .map(WitnessClient::new)
             .collect::<Result<Vec<_>, _>>()?;
         let incarnation = disk.incarnation.to_string();
-        let transport = transport(&whoami, incarnation, &peer_credentials, &consensus)?;
+        let transport = new_transport(&whoami, incarnation, &peer_credentials, &consensus)?;
         let credentials = Credentials::new(
             config.api.clone(),
             config.peers.clone(),
@@ -195,12 +195,12 @@ impl Node {
             Arc::clone(&metrics),
             exposure,
         )?;
-        let trace = trace(&config, &parts, &whoami)?;
+        let trace = open_trace(&config, &parts, &whoami)?;
         let observer = Arc::new(TracingObserver {
             metrics: Arc::clone(&metrics),
             trace: trace.clone(),
         });
-        let core = core(
+        let core = start_core(
             &config, &parts, whoami, disk, transport, observer, &consensus,
         )
         .await?;
@@ -232,13 +232,13 @@ impl RunningNode {
     ) -> Result<Self, StartError> {
         let addresses = addresses(&listeners)?;
         let exports = Arc::new(ExportCache::new(Arc::clone(&core)));
-        let shared = http::Shared::new(&core, &exports, credentials.api_identity.clone());
+        let app_state = http::AppState::new(&core, &exports, credentials.api_identity.clone());
         let (routes, health) = grpc::routes(&core, &exports)
             .map_err(|error| StartError::system("describe the API", error))?;
         let tasks = Tasks::new(&core.fatal);
         spawn_tasks(&tasks, &core, &health);
         tasks.spawn("credentials", Arc::clone(&credentials).watch());
-        let (pages, policies) = http::router(&shared);
+        let (pages, policies) = http::router(&app_state);
         let routes = Routers {
             api: routes.prepare().into_axum_router().merge(pages.clone()),
             operations: operations::router(Arc::clone(&core), token),
@@ -327,7 +327,7 @@ impl RunningNode {
         ports.peers.cancel();
         ports.side_handle.graceful_shutdown(Some(CLOSE_TIMEOUT));
         core.replica.shutdown().await;
-        for (listener, mut handle) in ports.others {
+        for (listener, mut handle) in ports.other_tasks {
             // Other nodes keep their connections open and notice the shutdown when the process ends.
             if tokio::time::timeout(CLOSE_TIMEOUT, &mut handle)
                 .await
@@ -374,11 +374,11 @@ impl Ports {
             let port = Port::pages(listener, core, &routes.policies);
             side_ports.push(("pages", port, routes.pages.fallback(http::unknown)));
         }
-        let lists = side_ports
+        let connections = side_ports
             .iter()
             .map(|(_, port, _)| port.connections())
             .collect();
-        let sweeping = sweep(api.connections(), lists, Arc::clone(&core.metrics));
+        let sweeping = sweep(api.connections(), connections, Arc::clone(&core.metrics));
         tasks.spawn("connections", sweeping);
 
         let (api_handle, side_handle, stopping) =
@@ -391,20 +391,20 @@ impl Ports {
             listeners.peers,
             credentials.peers_identity.clone(),
             Arc::clone(core),
-            guard(core),
+            peer_guard(core),
             tokio::runtime::Handle::current(),
             stopping.clone(),
         );
-        let mut others = vec![("peers", consensus.handle.spawn(log_failure("peers", peers)))];
+        let mut other_tasks = vec![("peers", consensus.handle.spawn(log_failure("peers", peers)))];
         for (name, port, routes) in side_ports {
             let serving = log_failure(name, port.serve(routes, side_handle.clone()));
-            others.push((name, tokio::spawn(serving)));
+            other_tasks.push((name, tokio::spawn(serving)));
         }
         Self {
             api: (api_handle, tokio::spawn(api)),
-            side_handle: side_handle,
+            side_handle,
             peers: stopping,
-            others,
+            other_tasks,
         }
     }
 }
@@ -422,7 +422,7 @@ async fn flush(core: &Arc<Core>) {
     }
 }
 
-fn metrics() -> Result<Metrics, StartError> {
+fn new_metrics() -> Result<Metrics, StartError> {
     let codes = caucus::Refusal::ALL_CODES;
     let names = Names {
         refusal_codes: &codes,
@@ -445,7 +445,7 @@ fn whoami(config: &Config, keys: &NodeKeys, credentials: &PeerCredentials) -> Wh
     }
 }
 
-fn transport(
+fn new_transport(
     whoami: &Whoami,
     incarnation: String,
     credentials: &PeerCredentials,
@@ -458,7 +458,7 @@ fn transport(
         .map_err(|error| StartError::Replica(error.to_string()))
 }
 
-async fn core(
+async fn start_core(
     config: &Config,
     parts: &Parts,
     whoami: Whoami,
@@ -468,16 +468,16 @@ async fn core(
     consensus: &Consensus,
 ) -> Result<Arc<Core>, StartError> {
     let metrics = Arc::clone(&observer.metrics);
-    let settings = settings(config, parts, &whoami, observer);
+    let settings = replica_config(config, parts, &whoami, observer);
     let now = parts.clock.seconds();
     open::check_with_members(&whoami, &disk, &transport, now).await?;
     Box::pin(open::restore_state(
         config, &whoami, &settings, &disk, &transport,
     ))
     .await?;
-    let records = Arc::new(RocksLog::new(Arc::clone(&disk.log)));
+    let log = Arc::new(RocksLog::new(Arc::clone(&disk.log)));
     let state = Arc::clone(&disk.state);
-    let joining = open::start_replica(&consensus.handle, settings, records, state, &transport);
+    let joining = open::start_replica(&consensus.handle, settings, log, state, &transport);
     let replica = Box::pin(joining).await?;
     let peers = PeerCalls::new(transport, replica.watch());
     let clock = Arc::clone(&parts.clock);
@@ -486,7 +486,7 @@ async fn core(
 }
 
 /// The settings of this node's replica, and its observer.
-fn settings(
+fn replica_config(
     config: &Config,
     parts: &Parts,
     whoami: &Whoami,
@@ -505,7 +505,7 @@ fn settings(
     settings.vote_deadline = settings.vote_deadline.max(settings.election_max);
     settings.snapshot_every = config.raft.keep_entries;
     settings.keep_entries = config.raft.keep_entries;
-    if crate::is_mutant("told-late") {
+    if crate::has_test_fault("told-late") {
         settings.announce_delay = Duration::from_millis(20);
     }
     settings.observer = observer;
@@ -513,7 +513,7 @@ fn settings(
 }
 
 /// Opens the configured trace.
-fn trace(
+fn open_trace(
     config: &Config,
     parts: &Parts,
     whoami: &Whoami,
@@ -530,16 +530,16 @@ fn trace(
     config.log.trace.as_ref().map(open).transpose()
 }
 
-fn guard(core: &Core) -> PeerGuard {
+fn peer_guard(core: &Core) -> PeerGuard {
     let whoami = &core.whoami;
-    let names = certificate_names(&whoami.election);
-    let known = incarnations::member_lookup(core.replica.watch());
+    let check_name = certificate_names(&whoami.election);
+    let lookup = incarnations::member_lookup(core.replica.watch());
     PeerGuard::new(
         note::b64::encode_hash(&whoami.genesis),
         whoami.ordinal,
-        Incarnations::new(core.disk.incarnation.to_string(), known)
+        Incarnations::new(core.disk.incarnation.to_string(), lookup)
             .with_lost_flag(Arc::clone(&core.lost_directory)),
-        admitted::peer_check(Arc::clone(&core.disk.admitted), names),
+        admitted::peer_check(Arc::clone(&core.disk.admitted), check_name),
     )
 }
 

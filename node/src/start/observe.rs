@@ -47,19 +47,19 @@ pub(super) async fn run(core: Arc<Core>, health: HealthReporter) {
 /// Counts and logs changes of leader.
 pub(super) async fn watch_leaders(core: Arc<Core>) {
     let mut status = core.replica.watch();
-    let mut last = status.borrow_and_update().leader;
+    let mut last_leader = status.borrow_and_update().leader;
     while status.changed().await.is_ok() {
         let (leader, term) = {
             let status = status.borrow_and_update();
             (status.leader, status.term)
         };
-        if leader == last {
+        if leader == last_leader {
             continue;
         }
         if leader.is_some() {
             core.metrics.raft_leader_changes.increment();
         }
-        last = leader;
+        last_leader = leader;
         tracing::info!(
             leader = leader.unwrap_or_default(),
             term,

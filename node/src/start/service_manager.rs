@@ -8,10 +8,10 @@ use sd_notify::NotifyState;
 use crate::start::RunningNode;
 
 /// The interval between two updates of the line in `systemctl status`.
-const PERIOD: Duration = Duration::from_secs(3);
+const STATUS_INTERVAL: Duration = Duration::from_secs(3);
 
 /// The number of messages to the watchdog within its period.
-const BEATS_PER_PERIOD: u32 = 4;
+const PINGS_PER_PERIOD: u32 = 4;
 
 /// Reports that the node is ready. This also restarts its watchdog, which [`notify_exec`] may have stopped.
 pub fn notify_ready() {
@@ -59,7 +59,7 @@ async fn report_status(node: &RunningNode) {
             notify_status(&line);
             last_line = line;
         }
-        tokio::time::sleep(PERIOD).await;
+        tokio::time::sleep(STATUS_INTERVAL).await;
     }
 }
 
@@ -69,11 +69,11 @@ async fn feed_watchdog(node: &RunningNode) {
     let Some(period) = sd_notify::watchdog_enabled() else {
         return;
     };
-    let pause = period / BEATS_PER_PERIOD;
+    let pause = period / PINGS_PER_PERIOD;
     loop {
         let mut answer = node.ping();
-        let answered = if let Ok(answered) = tokio::time::timeout(pause, &mut answer).await {
-            answered
+        let result = if let Ok(result) = tokio::time::timeout(pause, &mut answer).await {
+            result
         } else {
             tracing::error!(
                 seconds = pause.as_secs(),
@@ -81,7 +81,7 @@ async fn feed_watchdog(node: &RunningNode) {
             );
             answer.await
         };
-        match answered {
+        match result {
             Ok(()) => notify(&[NotifyState::Watchdog]),
             Err(error) => tracing::error!(%error, "this node's work has stopped"),
         }

@@ -13,7 +13,7 @@ use crate::consensus::peer_calls::ForwardAnswer;
 
 /// How long a node searches for a leader before it returns an error to the caller. This is longer than an election, and
 /// shorter than the time after which a chair notices a delay.
-const TIMEOUT: Duration = Duration::from_millis(600);
+const SEARCH_TIMEOUT: Duration = Duration::from_millis(600);
 
 /// The position of the leader.
 enum LeaderLocation {
@@ -37,15 +37,15 @@ where
         match search.next().await? {
             LeaderLocation::Here => match local().await {
                 Ok(answer) => return Ok(answer),
-                Err(replica::Error::NotLeader { .. }) => search.failed("leadership moved"),
+                Err(replica::Error::NotLeader { .. }) => search.mark_failed("leadership moved"),
                 Err(replica::Error::Fatal { what }) => return Err(RecordError::Stopped(what)),
                 Err(error) => return Err(unavailable(core, error.to_string())),
             },
             LeaderLocation::Elsewhere(peer) => match remote(peer).await {
                 ForwardAnswer::Answer(answer) => return Ok(answer),
                 ForwardAnswer::NotOpen(what) => return Err(unavailable(core, what)),
-                ForwardAnswer::NotLeader => search.failed("the node does not lead"),
-                ForwardAnswer::Lost(what) => search.failed(&what),
+                ForwardAnswer::NotLeader => search.mark_failed("the node does not lead"),
+                ForwardAnswer::Lost(what) => search.mark_failed(&what),
             },
         }
     }
@@ -65,10 +65,10 @@ struct LeaderSearch<'a> {
     core: &'a Arc<Core>,
     status: watch::Receiver<replica::ReplicaStatus>,
     /// The leader that was found last, and its term.
-    found: Option<(Option<u64>, u64)>,
+    candidate: Option<(Option<u64>, u64)>,
     /// The leader that failed, and its term.
     failed: Option<(Option<u64>, u64)>,
-    why: String,
+    reason: String,
     deadline: Instant,
 }
 
@@ -77,37 +77,37 @@ impl<'a> LeaderSearch<'a> {
         Self {
             core,
             status: core.replica.watch(),
-            found: None,
+            candidate: None,
             failed: None,
-            why: "no leader is known".to_owned(),
-            deadline: Instant::now() + TIMEOUT,
+            reason: "no leader is known".to_owned(),
+            deadline: Instant::now() + SEARCH_TIMEOUT,
         }
     }
 
     /// Records that the last leader failed.
-    fn failed(&mut self, why: &str) {
-        self.failed = self.found;
-        why.clone_into(&mut self.why);
+    fn mark_failed(&mut self, reason: &str) {
+        self.failed = self.candidate;
+        reason.clone_into(&mut self.reason);
     }
 
     /// The first known leader that has not failed.
     async fn next(&mut self) -> Result<LeaderLocation, RecordError> {
         let failed = self.failed;
-        let known = self.status.wait_for(|status| {
+        let new_leader = self.status.wait_for(|status| {
             status.leader.is_some() && failed != Some((status.leader, status.term))
         });
-        let found = match timeout_at(self.deadline, known).await {
+        let candidate = match timeout_at(self.deadline, new_leader).await {
             Ok(Ok(status)) => Some((status.leader, status.term)),
             Ok(Err(_ended)) => return Err(RecordError::Stopped("consensus has ended".to_owned())),
             Err(_elapsed) => None,
         };
-        self.found = found;
-        match found {
+        self.candidate = candidate;
+        match candidate {
             Some((Some(leader), _)) if leader != self.core.whoami.ordinal => {
                 Ok(LeaderLocation::Elsewhere(leader))
             }
             Some(_) => Ok(LeaderLocation::Here),
-            None => Err(unavailable(self.core, self.why.clone())),
+            None => Err(unavailable(self.core, self.reason.clone())),
         }
     }
 }

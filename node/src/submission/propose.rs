@@ -24,7 +24,7 @@ use crate::consensus::peer_calls::ForwardAnswer;
 use crate::{Core, ReadError};
 
 /// How many elections to wait for before the start is given up: about five seconds.
-const FIRST_ELECTIONS: u32 = 8;
+const MAX_FIRST_ELECTIONS: u32 = 8;
 
 /// Brings a note with which a cluster starts to its outcome, before the node accepts any other. The node that founded
 /// the cluster may lose the first election, so this waits for several elections, while the normal search for a leader
@@ -34,7 +34,7 @@ pub(crate) async fn record_first(
     command: Command,
     level: RuleLevel,
 ) -> Result<Outcome, RecordError> {
-    for _election in 0..FIRST_ELECTIONS {
+    for _election in 0..MAX_FIRST_ELECTIONS {
         match record_checked(core, command.clone(), level).await {
             Err(RecordError::Unavailable { .. }) => {}
             result => return result,
@@ -114,18 +114,18 @@ pub(crate) fn record_test(core: &Arc<Core>) -> BoxFuture<'_, Result<Outcome, Rec
 /// checked here if the other node has doubts, or did not check it, as in earlier releases.
 pub(crate) fn record_forwarded(
     core: &Arc<Core>,
-    logged: DecodedEntry,
+    entry: DecodedEntry,
     authentic: bool,
 ) -> BoxFuture<'_, Result<Outcome, replica::Error>> {
     Box::pin(async move {
-        let level = founding_level(core, logged.rule_level)?;
-        let mut command = logged.command;
+        let level = founding_level(core, entry.rule_level)?;
+        let mut command = entry.command;
         // A node of an earlier release sends the time of its own clock. A test leaves the log's time as it is.
         if !command.note_bytes().is_empty() {
             command.at = core.command_time();
         }
         if !authentic {
-            let (screened, verdict) = screen_blocking(core, command).await.map_err(fatal)?;
+            let (screened, verdict) = screen_blocking(core, command).await.map_err(to_fatal)?;
             command = screened;
             match verdict {
                 Some(outcome) if is_final(&outcome) => return Ok(outcome),
@@ -157,9 +157,9 @@ fn founding_level(
     let Some(requested) = requested else {
         return Ok(RuleLevel::FIRST);
     };
-    let begun = core.has_begun();
-    let begun = begun.map_err(|error| fatal(RecordError::Stopped(error.to_string())))?;
-    Ok(if begun {
+    let has_begun = core.has_begun();
+    let has_begun = has_begun.map_err(|error| to_fatal(RecordError::Stopped(error.to_string())))?;
+    Ok(if has_begun {
         RuleLevel::FIRST
     } else {
         requested.min(RuleLevel::NEWEST)
@@ -209,7 +209,7 @@ async fn recheck_and_propose(
     level: RuleLevel,
 ) -> Result<Outcome, replica::Error> {
     core.replica.read_barrier().await?;
-    match screen_blocking(core, command).await.map_err(fatal)? {
+    match screen_blocking(core, command).await.map_err(to_fatal)? {
         (_, Some(outcome)) => Ok(outcome),
         (command, None) => core.replica.propose_raising(command, level).await,
     }
@@ -219,7 +219,7 @@ async fn recheck_and_propose(
     clippy::needless_pass_by_value,
     reason = "it takes the place of the error that it reports"
 )]
-fn fatal(error: RecordError) -> replica::Error {
+fn to_fatal(error: RecordError) -> replica::Error {
     replica::Error::Fatal {
         what: error.to_string(),
     }

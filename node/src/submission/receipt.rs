@@ -12,7 +12,7 @@ use receipt::ReceiptLevel;
 use tokio::sync::{Notify, oneshot};
 use tokio::time::timeout;
 
-use crate::cosigning::receipts::{ReceiptLookup, make};
+use crate::cosigning::receipts::{ReceiptLookup, build};
 use crate::process::lock;
 use crate::{Core, ReadError};
 
@@ -62,8 +62,8 @@ impl AwaitedReceipts {
     /// Removes and returns the callers whose leaves are in a tree of this size.
     fn take_within(&self, size: TreeSize) -> Waiters {
         let mut waiting = self.waiting();
-        let later = waiting.split_off(&LeafIndex::new(size.get()));
-        std::mem::replace(&mut *waiting, later)
+        let uncovered = waiting.split_off(&LeafIndex::new(size.get()));
+        std::mem::replace(&mut *waiting, uncovered)
     }
 
     /// Adds callers again, except those that have given up.
@@ -93,8 +93,8 @@ pub(crate) async fn deliver_receipts(core: Arc<Core>) {
         let size = TreeSize::new(applied.borrow_and_update().tree_size);
         // This is the newest checkpoint that this node has applied, not the newest of all. Under load, a node may
         // always be slightly behind.
-        let covered = core.disk.checkpoints.newest_size_within(size);
-        let due = core.awaited_receipts.take_within(covered);
+        let covered_size = core.disk.checkpoints.newest_size_within(size);
+        let due = core.awaited_receipts.take_within(covered_size);
         if !due.is_empty() {
             send_receipts(&core, due).await;
         }
@@ -109,10 +109,10 @@ pub(crate) async fn deliver_receipts(core: Arc<Core>) {
 /// Builds the receipts of covered leaves. The receipt of a manifest may need a later checkpoint than the first.
 async fn send_receipts(core: &Arc<Core>, due: Waiters) {
     let result = if due.len() <= MAX_INLINE {
-        core.read_here(|core, tables| make_each(core, &View::new(tables), due))
+        core.read_here(|core, tables| send_each(core, &View::new(tables), due))
             .map_err(ReadError::from)
     } else {
-        core.read(|core, view| make_each(core, view, due)).await
+        core.read(|core, view| send_each(core, view, due)).await
     };
     // The note is recorded nevertheless. Its caller gets the outcome without a receipt.
     if let Err(error) = result {
@@ -120,9 +120,9 @@ async fn send_receipts(core: &Arc<Core>, due: Waiters) {
     }
 }
 
-fn make_each<T: Tables>(core: &Core, view: &View<'_, T>, due: Waiters) -> Result<(), Fault> {
+fn send_each<T: Tables>(core: &Core, view: &View<'_, T>, due: Waiters) -> Result<(), Fault> {
     for (leaf, senders) in due {
-        if let ReceiptLookup::Receipt(receipt) = make(core, view, leaf, ReceiptLevel::Receipt)? {
+        if let ReceiptLookup::Receipt(receipt) = build(core, view, leaf, ReceiptLevel::Receipt)? {
             for sender in senders {
                 // This fails if the caller has given up. It can request the receipt again.
                 let _ = sender.send(receipt.clone());
@@ -143,8 +143,8 @@ mod tests {
         let awaited = AwaitedReceipts::default();
         let leaves = [3, 4, 5].map(LeafIndex::new);
         let _receivers = leaves.map(|leaf| awaited.add(leaf));
-        let covered = awaited.take_within(TreeSize::new(5));
-        assert!(covered.keys().eq(&leaves[..2]));
+        let covered_size = awaited.take_within(TreeSize::new(5));
+        assert!(covered_size.keys().eq(&leaves[..2]));
         assert!(awaited.waiting().keys().eq(&leaves[2..]));
     }
 

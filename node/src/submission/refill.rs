@@ -15,9 +15,9 @@ impl RefillGate {
     /// Replaces the list. A log that has begun and is open is never closed again, because the order that founds a
     /// cluster can be repeated at any time.
     pub(crate) fn set(&self, leaves: BTreeSet<Hash>, has_begun: bool) {
-        let mut expected = lock(&self.0);
-        if !has_begun || !expected.is_empty() {
-            *expected = leaves;
+        let mut lost_leaves = lock(&self.0);
+        if !has_begun || !lost_leaves.is_empty() {
+            *lost_leaves = leaves;
         }
     }
 
@@ -26,8 +26,8 @@ impl RefillGate {
     }
 
     pub(super) fn admits(&self, note: &[u8]) -> bool {
-        let expected = lock(&self.0);
-        expected.is_empty() || expected.contains(leaf_hash(note).as_hash())
+        let lost_leaves = lock(&self.0);
+        lost_leaves.is_empty() || lost_leaves.contains(leaf_hash(note).as_hash())
     }
 }
 

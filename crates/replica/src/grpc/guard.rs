@@ -29,7 +29,7 @@ pub struct PeerGuard {
     genesis: Arc<str>,
     ordinal: u64,
     incarnations: Incarnations,
-    certificate: CertificateCheck,
+    check_certificate: CertificateCheck,
 }
 
 impl PeerGuard {
@@ -38,13 +38,13 @@ impl PeerGuard {
         genesis: impl Into<Arc<str>>,
         ordinal: u64,
         incarnations: Incarnations,
-        certificate: CertificateCheck,
+        check_certificate: CertificateCheck,
     ) -> Self {
         Self {
             genesis: genesis.into(),
             ordinal,
             incarnations,
-            certificate,
+            check_certificate,
         }
     }
 
@@ -58,29 +58,30 @@ impl PeerGuard {
                 self.genesis
             )));
         }
-        let to = ordinal(metadata, TO)?;
+        let to = read_ordinal(metadata, TO)?;
         if to != self.ordinal {
             return Err(Status::permission_denied(format!(
                 "this is node {}, the caller means node {to}",
                 self.ordinal
             )));
         }
-        let from = ordinal(metadata, FROM)?;
-        let (own, addressee) = (self.incarnations.own(), header(metadata, TO_INCARNATION)?);
+        let from = read_ordinal(metadata, FROM)?;
+        let (own_incarnation, addressee) =
+            (self.incarnations.own(), header(metadata, TO_INCARNATION)?);
         // Compared first: a node that has lost its directory is not admitted to the cluster yet, so
         // the next line refuses every caller.
         let is_own = self.incarnations.is_own(addressee);
-        (self.certificate)(request.extensions(), from).map_err(Status::unauthenticated)?;
+        (self.check_certificate)(request.extensions(), from).map_err(Status::unauthenticated)?;
         if !is_own {
-            let mut refused = Status::permission_denied(incarnations::mismatch_message(
+            let mut status = Status::permission_denied(incarnations::mismatch_message(
                 self.ordinal,
                 addressee,
-                own,
+                own_incarnation,
             ));
-            refused
+            status
                 .metadata_mut()
-                .insert(INCARNATION, incarnations::value(own));
-            return Err(refused);
+                .insert(INCARNATION, incarnations::to_metadata(own_incarnation));
+            return Err(status);
         }
         self.incarnations
             .check_caller(from, header(metadata, FROM_INCARNATION)?)
@@ -92,7 +93,7 @@ impl PeerGuard {
     /// it.
     pub fn answer<T>(&self, message: T) -> Response<T> {
         let mut response = Response::new(message);
-        let incarnation = incarnations::value(self.incarnations.own());
+        let incarnation = incarnations::to_metadata(self.incarnations.own());
         response.metadata_mut().insert(INCARNATION, incarnation);
         response
     }
@@ -112,7 +113,7 @@ fn header<'a>(metadata: &'a MetadataMap, name: &'static str) -> Result<&'a str, 
         .ok_or_else(|| Status::unauthenticated(format!("no `{name}` in the call's metadata")))
 }
 
-fn ordinal(metadata: &MetadataMap, name: &'static str) -> Result<u64, Status> {
+fn read_ordinal(metadata: &MetadataMap, name: &'static str) -> Result<u64, Status> {
     let value = header(metadata, name)?;
     value
         .parse()
@@ -130,14 +131,14 @@ pub fn certificate_names(election: &str) -> CertificateCheck {
             .get::<TlsConnectInfo<TcpConnectInfo>>()
             .and_then(TlsConnectInfo::peer_certs)
             .ok_or("the caller has shown no certificate")?;
-        let leaf = certificates
+        let certificate = certificates
             .first()
             .ok_or("the caller has shown no certificate")?;
         let mut accepted = accepted.lock().unwrap_or_else(PoisonError::into_inner);
-        if accepted.get(&from) == Some(leaf) {
+        if accepted.get(&from) == Some(certificate) {
             Ok(())
-        } else if has_uri(leaf, &format!("{prefix}{from}")) {
-            accepted.insert(from, leaf.clone());
+        } else if has_uri(certificate, &format!("{prefix}{from}")) {
+            accepted.insert(from, certificate.clone());
             Ok(())
         } else {
             Err(format!(
@@ -151,10 +152,10 @@ fn has_uri(certificate: &[u8], expected: &str) -> bool {
     let Ok((_, certificate)) = parse_x509_certificate(certificate) else {
         return false;
     };
-    let Ok(Some(alternatives)) = certificate.subject_alternative_name() else {
+    let Ok(Some(names)) = certificate.subject_alternative_name() else {
         return false;
     };
-    alternatives
+    names
         .value
         .general_names
         .iter()
@@ -212,21 +213,21 @@ mod tests {
             other
                 .metadata_mut()
                 .insert(field, incarnation.parse().unwrap());
-            let refused = guard().check(&other).unwrap_err();
+            let status = guard().check(&other).unwrap_err();
             assert_eq!(
-                refused.code(),
+                status.code(),
                 Code::PermissionDenied,
                 "{field} {incarnation}"
             );
-            let says = refused.metadata().get("tally-life").is_some();
+            let says = status.metadata().get("tally-life").is_some();
             assert_eq!(
                 says,
                 field == "tally-to-life",
                 "a receiver with another directory names its own"
             );
             other.metadata_mut().remove(field);
-            let refused = guard().check(&other).unwrap_err();
-            assert_eq!(refused.code(), Code::Unauthenticated, "{field}");
+            let status = guard().check(&other).unwrap_err();
+            assert_eq!(status.code(), Code::Unauthenticated, "{field}");
         }
         let answer = guard().answer(());
         assert_eq!(answer.metadata().get("tally-life").unwrap(), "one");
@@ -249,8 +250,8 @@ mod tests {
             ("genesis", "2", "", Code::Unauthenticated),
         ];
         for (genesis, from, to, code) in cases {
-            let refused = guard().check(&request(genesis, from, to)).unwrap_err();
-            assert_eq!(refused.code(), code, "{genesis} {from} {to}");
+            let status = guard().check(&request(genesis, from, to)).unwrap_err();
+            assert_eq!(status.code(), code, "{genesis} {from} {to}");
         }
     }
 

@@ -25,7 +25,7 @@ pub struct Incarnations {
     lookup: IncarnationLookup,
     mismatches: Arc<MismatchLog>,
     /// Set once a caller names another directory of this node.
-    lost: Arc<AtomicBool>,
+    is_lost: Arc<AtomicBool>,
 }
 
 impl Incarnations {
@@ -35,24 +35,24 @@ impl Incarnations {
             own: own.into(),
             lookup,
             mismatches: Arc::default(),
-            lost: Arc::default(),
+            is_lost: Arc::default(),
         }
     }
 
-    /// Sets `lost` once a caller names another directory of this node: the members then list the
+    /// Sets `is_lost` once a caller names another directory of this node: the members then list the
     /// one that it lost.
     #[must_use]
-    pub fn with_lost_flag(self, lost: Arc<AtomicBool>) -> Self {
-        Self { lost, ..self }
+    pub fn with_lost_flag(self, is_lost: Arc<AtomicBool>) -> Self {
+        Self { is_lost, ..self }
     }
 
-    /// Whether a caller means this node's directory. If not, the `lost` flag is set.
+    /// Whether a caller means this node's directory. If not, the `is_lost` flag is set.
     pub(super) fn is_own(&self, addressee: &str) -> bool {
-        let own = addressee == &*self.own;
-        if !own {
-            self.lost.store(true, Ordering::Relaxed);
+        let is_own = addressee == &*self.own;
+        if !is_own {
+            self.is_lost.store(true, Ordering::Relaxed);
         }
-        own
+        is_own
     }
 
     /// The incarnation of this node's directory.
@@ -90,7 +90,7 @@ pub(super) fn from_metadata(metadata: &MetadataMap) -> Option<&str> {
 }
 
 /// An incarnation as metadata. An invalid one is sent as an empty text, which matches no directory.
-pub(super) fn value(incarnation: &str) -> MetadataValue<Ascii> {
+pub(super) fn to_metadata(incarnation: &str) -> MetadataValue<Ascii> {
     incarnation
         .parse()
         .unwrap_or_else(|_| MetadataValue::from_static(""))

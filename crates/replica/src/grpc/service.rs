@@ -38,7 +38,7 @@ impl<S: State> RaftService<S> {
     }
 }
 
-fn status(from: u64, refused: &RefusedMessage) -> Status {
+fn to_status(from: u64, refused: &RefusedMessage) -> Status {
     match refused {
         RefusedMessage::Invalid(_) => {
             tracing::warn!(peer = from, error = %refused, "message from a peer refused");
@@ -78,7 +78,8 @@ impl<S: State> Raft for RaftService<S> {
     ) -> Result<Response<Self::AppendStream>, Status> {
         let from = self.guard.check(&request)?;
         let answers = self.inbound.append(from, request.into_inner());
-        let answers = answers.map(move |answer| answer.map_err(|refused| status(from, &refused)));
+        let answers =
+            answers.map(move |answer| answer.map_err(|refused| to_status(from, &refused)));
         Ok(self.guard.answer(answers.boxed()))
     }
 
@@ -90,7 +91,7 @@ impl<S: State> Raft for RaftService<S> {
         let answer = self.inbound.vote(from, request.into_inner()).await;
         answer
             .map(|answer| self.guard.answer(answer))
-            .map_err(|refused| status(from, &refused))
+            .map_err(|refused| to_status(from, &refused))
     }
 
     async fn pre_vote(
@@ -101,7 +102,7 @@ impl<S: State> Raft for RaftService<S> {
         let answer = self.inbound.pre_vote(from, request.into_inner()).await;
         answer
             .map(|answer| self.guard.answer(answer))
-            .map_err(|refused| status(from, &refused))
+            .map_err(|refused| to_status(from, &refused))
     }
 
     async fn snapshot(
@@ -112,7 +113,7 @@ impl<S: State> Raft for RaftService<S> {
         let answer = self.inbound.snapshot(from, request.into_inner()).await;
         answer
             .map(|answer| self.guard.answer(answer))
-            .map_err(|refused| status(from, &refused))
+            .map_err(|refused| to_status(from, &refused))
     }
 
     async fn transfer_leader(
@@ -126,7 +127,7 @@ impl<S: State> Raft for RaftService<S> {
             .await;
         answer
             .map(|answer| self.guard.answer(answer))
-            .map_err(|refused| status(from, &refused))
+            .map_err(|refused| to_status(from, &refused))
     }
 
     async fn fetch_snapshot(
@@ -138,8 +139,8 @@ impl<S: State> Raft for RaftService<S> {
             .inbound
             .fetch_snapshot(from, request.into_inner())
             .await
-            .map_err(|refused| status(from, &refused))?;
-        let frames = frames.map(move |frame| frame.map_err(|refused| status(from, &refused)));
+            .map_err(|refused| to_status(from, &refused))?;
+        let frames = frames.map(move |frame| frame.map_err(|refused| to_status(from, &refused)));
         Ok(self.guard.answer(frames.boxed()))
     }
 }

@@ -158,7 +158,7 @@ impl GrpcTransport {
         let genesis = config.genesis.parse().map_err(|_| Error::Invalid {
             what: "the genesis is not base64".to_owned(),
         })?;
-        let tls = Mutex::new(client(&config.tls));
+        let tls = Mutex::new(client_config(&config.tls));
         Ok(Self(Arc::new(Channels {
             config,
             genesis,
@@ -171,7 +171,7 @@ impl GrpcTransport {
 
     /// Uses these credentials for new calls. Calls in progress continue with the old ones.
     pub fn renew(&self, tls: &PeerTls) {
-        *self.0.tls() = client(tls);
+        *self.0.tls() = client_config(tls);
         self.0.cache().clear();
     }
 
@@ -207,7 +207,7 @@ impl GrpcTransport {
     }
 }
 
-fn client(tls: &PeerTls) -> ClientTlsConfig {
+fn client_config(tls: &PeerTls) -> ClientTlsConfig {
     ClientTlsConfig::new()
         .ca_certificate(Certificate::from_pem(&tls.ca_pem))
         .identity(Identity::from_pem(&tls.certificate_pem, &tls.key_pem))
@@ -284,8 +284,8 @@ impl Channels {
         match (incarnations::from_metadata(metadata), &answer) {
             (Some(incarnation), _) if incarnation != expected => {
                 self.mismatches.log_once(ordinal, expected, incarnation);
-                let refused = incarnations::mismatch_message(ordinal, expected, incarnation);
-                Err(Status::permission_denied(refused))
+                let message = incarnations::mismatch_message(ordinal, expected, incarnation);
+                Err(Status::permission_denied(message))
             }
             (None, Ok(_)) => Err(Status::permission_denied(format!(
                 "the answer of node {ordinal} does not name its data directory"
@@ -299,8 +299,8 @@ impl Channels {
             genesis: self.genesis.clone(),
             from: self.config.from.into(),
             to: to.into(),
-            from_incarnation: incarnations::value(&self.config.incarnation),
-            to_incarnation: incarnations::value(&node.incarnation),
+            from_incarnation: incarnations::to_metadata(&self.config.incarnation),
+            to_incarnation: incarnations::to_metadata(&node.incarnation),
         }
     }
 
@@ -352,7 +352,7 @@ impl GrpcPeer {
             .map_err(PeerFailure::Unreachable)
     }
 
-    fn answer<T>(&self, answer: Result<tonic::Response<T>, Status>) -> Result<T, PeerFailure> {
+    fn checked<T>(&self, answer: Result<tonic::Response<T>, Status>) -> Result<T, PeerFailure> {
         self.channels
             .check_answer(self.ordinal, &self.node, answer)
             .map_err(|status| peer_failure(&status))
@@ -412,7 +412,7 @@ impl Peer for GrpcPeer {
         &self,
         requests: BoxStream<'static, raft::AppendRequest>,
     ) -> Result<AppendResponses, PeerFailure> {
-        let answers = self.answer(
+        let answers = self.checked(
             self.client()?
                 .append(self.headers.request(Outgoing(requests)))
                 .await,
@@ -423,21 +423,21 @@ impl Peer for GrpcPeer {
     }
 
     async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, PeerFailure> {
-        self.answer(self.client()?.vote(self.headers.request(request)).await)
+        self.checked(self.client()?.vote(self.headers.request(request)).await)
     }
 
     async fn pre_vote(
         &self,
         request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, PeerFailure> {
-        self.answer(self.client()?.pre_vote(self.headers.request(request)).await)
+        self.checked(self.client()?.pre_vote(self.headers.request(request)).await)
     }
 
     async fn snapshot(
         &self,
         frames: BoxStream<'static, raft::SnapshotFrame>,
     ) -> Result<raft::SnapshotResponse, PeerFailure> {
-        self.answer(
+        self.checked(
             self.client()?
                 .snapshot(self.headers.request(Outgoing(frames)))
                 .await,
@@ -448,7 +448,7 @@ impl Peer for GrpcPeer {
         &self,
         request: raft::TransferLeaderRequest,
     ) -> Result<raft::TransferLeaderResponse, PeerFailure> {
-        self.answer(
+        self.checked(
             self.client()?
                 .transfer_leader(self.headers.request(request))
                 .await,
@@ -460,7 +460,7 @@ impl Peer for GrpcPeer {
         let mut client = LinksClient::new(channel.map_err(PeerFailure::Unreachable)?);
         match client.probe(self.headers.request(report)).await {
             Err(status) if status.code() == Code::Unimplemented => Ok(raft::LinkReport::default()),
-            answer => self.answer(answer),
+            answer => self.checked(answer),
         }
     }
 
@@ -468,7 +468,7 @@ impl Peer for GrpcPeer {
         &self,
         request: raft::FetchSnapshotRequest,
     ) -> Result<SnapshotFrames, PeerFailure> {
-        let frames = self.answer(
+        let frames = self.checked(
             self.client()?
                 .fetch_snapshot(self.headers.request(request))
                 .await,

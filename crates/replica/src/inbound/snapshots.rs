@@ -82,7 +82,7 @@ impl<S: State> Inbound<S> {
                 .await;
         }
         Ok(raft::SnapshotResponse {
-            vote: Some(wire::vote_out(&answer.vote)),
+            vote: Some(wire::encode_vote(&answer.vote)),
         })
     }
 
@@ -102,7 +102,7 @@ impl<S: State> Inbound<S> {
             .await
             .unwrap_or(Err(RefusedMessage::Behind))?;
         let header = snapshot::header(None, &snapshot.meta);
-        let failure = snapshot::Failure::default();
+        let failure = snapshot::ErrorSlot::default();
         let frames = snapshot::frames(
             header,
             snapshot.snapshot,
@@ -175,9 +175,9 @@ impl IncomingSnapshots {
     /// earlier transfer, which may hang on a broken connection until its deadline.
     fn begin(&self, from: u64) -> Option<Arc<Notify>> {
         let mut sender = self.sender.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(before) = &*sender {
-            if before.from == from {
-                before.superseded.notify_one();
+        if let Some(previous) = &*sender {
+            if previous.from == from {
+                previous.superseded.notify_one();
             } else if self.slot.try_lock().is_err() {
                 return None;
             }

@@ -15,7 +15,7 @@ pub struct LinkMap {
     reports: BTreeMap<u64, Report>,
     /// The largest set of able voters in which each has whole links to a majority. The one with the
     /// longest log can win an election and then record, without the other nodes.
-    working: BTreeSet<u64>,
+    viable_voters: BTreeSet<u64>,
     /// The node that a majority accuses, if the accusers can elect a leader that is fit.
     pub(crate) deposed: Option<u64>,
 }
@@ -27,27 +27,27 @@ impl LinkMap {
             reports,
             ..Self::default()
         };
-        map.working = map.working_among(|_| true);
+        map.viable_voters = map.viable_among(|_| true);
         let deposed = map.voters().find(|node| {
             // A voter without a link to the leader cannot help it, and may not know who leads.
             let accuses = |voter| map.work(voter).accused == Some(*node);
-            let opponents = map.working_among(|it| accuses(it) || !map.is_whole(it, *node));
+            let opponents = map.viable_among(|it| accuses(it) || !map.is_whole(it, *node));
             opponents.iter().any(|it| accuses(*it)) && opponents.iter().any(|it| map.is_fit(*it))
         });
         Self { deposed, ..map }
     }
 
-    fn working_among(&self, is_counted: impl Fn(u64) -> bool) -> BTreeSet<u64> {
+    fn viable_among(&self, is_counted: impl Fn(u64) -> bool) -> BTreeSet<u64> {
         let able = self
             .voters()
             .filter(|it| is_counted(*it) && self.is_able(*it));
-        let mut working: BTreeSet<u64> = able.collect();
-        while let Some(weak) = working.iter().copied().find(|node| {
-            !self.is_majority(|voter| working.contains(&voter) && self.is_whole(*node, voter))
+        let mut viable_voters: BTreeSet<u64> = able.collect();
+        while let Some(weak_node) = viable_voters.iter().copied().find(|node| {
+            !self.is_majority(|voter| viable_voters.contains(&voter) && self.is_whole(*node, voter))
         }) {
-            working.remove(&weak);
+            viable_voters.remove(&weak_node);
         }
-        working
+        viable_voters
     }
 
     /// Whether the probes of `from` to `to` are known to fail.
@@ -81,8 +81,8 @@ impl LinkMap {
     /// Whether `node` could not record as the leader, while another node could.
     pub fn is_ignored(&self, node: u64) -> bool {
         let helps = |voter| self.is_able(voter) && self.is_whole(node, voter);
-        let is_cut_off = !self.working.contains(&node) && !self.is_majority(helps);
-        self.deposed == Some(node) || (is_cut_off && !self.working.is_empty())
+        let is_cut_off = !self.viable_voters.contains(&node) && !self.is_majority(helps);
+        self.deposed == Some(node) || (is_cut_off && !self.viable_voters.is_empty())
     }
 
     /// Whether `node` could use the lead, as far as it has said.

@@ -26,15 +26,15 @@ static PADDING: [u8; 9_000] = [0; 9_000];
 const MAX_PROBES: u32 = 10;
 
 /// This node's report, as a probe or as the answer to one.
-pub(crate) fn message<S: State>(links: &Links, raft: &Raft<S>) -> raft::LinkReport {
-    let mut own = links
+pub(crate) fn own_probe<S: State>(links: &Links, raft: &Raft<S>) -> raft::LinkReport {
+    let mut report = links
         .map()
         .report(links.ordinal)
         .cloned()
         .unwrap_or_default();
-    own.flush = links.flushes.delay();
-    own.vote = Some(raft.metrics().borrow_watched().vote);
-    wire::report_out(&own, Bytes::from_static(&PADDING))
+    report.flush = links.flushes.delay();
+    report.vote = Some(raft.metrics().borrow_watched().vote);
+    wire::encode_report(&report, Bytes::from_static(&PADDING))
 }
 
 /// Probes all other members, for as long as consensus runs.
@@ -47,8 +47,8 @@ pub(crate) async fn run<S: State, T: Transport>(
     loop {
         let members = Arc::clone(&server.borrow_watched().membership_config);
         links.set_membership(members.membership());
-        let others = members.nodes().filter(|(to, _)| **to != links.ordinal);
-        let probes = others.map(|(to, node)| probe(&links, &raft, &*transport, *to, node));
+        let peers = members.nodes().filter(|(to, _)| **to != links.ordinal);
+        let probes = peers.map(|(to, node)| probe(&links, &raft, &*transport, *to, node));
         let probing = join(join_all(probes), pending::<()>());
         let changed = server.wait_until(|server| server.membership_config != members);
         if let Either::Left((Err(_ended), _)) = select(pin!(changed), pin!(probing)).await {
@@ -70,13 +70,13 @@ async fn probe<S: State, T: Transport>(
         let (start, was_unreached) = (Instant::now(), links.is_unreached(to));
         let end = start + links.period;
         wakeup.mark_unchanged();
-        let answer = match timeout_at(end, peer.probe(message(links, raft))).await {
+        let answer = match timeout_at(end, peer.probe(own_probe(links, raft))).await {
             Ok(answer) => answer.map_err(|failure| failure.why().to_owned()),
             Err(_) => Err("no answer in time".to_owned()),
         };
         match answer {
             Ok(report) => {
-                links.record_answer(to, wire::report_in(report));
+                links.record_answer(to, wire::decode_report(report));
                 if was_unreached {
                     tracing::info!(peer = to, address, "a member answers again");
                 }

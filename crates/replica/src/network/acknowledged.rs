@@ -65,8 +65,8 @@ impl Acknowledged {
         let Some(acked) = nodes.get_mut(&node) else {
             return false;
         };
-        let regression = acked.leader == leader && at.index <= acked.log_id.index;
-        if regression && !acked.is_logged {
+        let is_regression = acked.leader == leader && at.index <= acked.log_id.index;
+        if is_regression && !acked.is_logged {
             acked.is_logged = true;
             tracing::error!(
                 peer = node,
@@ -74,7 +74,7 @@ impl Acknowledged {
                 "a node has lost log entries that it acknowledged; it counts as unreachable"
             );
         }
-        regression
+        is_regression
     }
 }
 

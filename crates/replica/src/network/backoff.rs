@@ -35,7 +35,7 @@ struct Pauses {
     /// The pause that begins now.
     next: Duration,
     /// The pause after the last snapshot that was not accepted; zero before the first.
-    refused: Duration,
+    backoff: Duration,
 }
 
 impl SnapshotBackoff {
@@ -44,13 +44,13 @@ impl SnapshotBackoff {
         self.lock().next = RECONNECT_PAUSE;
     }
 
-    /// A snapshot was sent, which took `took`, and was not accepted. The pause is never shorter
-    /// than `took`, so that both sides have their network and disks free at least half of the time.
-    pub(super) fn after_refusal(&self, took: Duration) -> Duration {
+    /// A snapshot was sent, which took `spent`, and was not accepted. The pause is never shorter
+    /// than `spent`, so that both sides have their network and disks free at least half of the time.
+    pub(super) fn after_refusal(&self, spent: Duration) -> Duration {
         let mut pauses = self.lock();
-        let cap = took.saturating_mul(PAUSE_FACTOR).clamp(MIN_CAP, MAX_CAP);
-        pauses.refused = pauses.refused.saturating_mul(2).clamp(FIRST_PAUSE, cap);
-        pauses.next = pauses.refused.max(took);
+        let cap = spent.saturating_mul(PAUSE_FACTOR).clamp(MIN_CAP, MAX_CAP);
+        pauses.backoff = pauses.backoff.saturating_mul(2).clamp(FIRST_PAUSE, cap);
+        pauses.next = pauses.backoff.max(spent);
         pauses.next
     }
 
@@ -75,8 +75,8 @@ mod tests {
     fn refusals_are_answered_with_longer_pauses_and_silence_is_not() {
         let sent = SnapshotBackoff::default();
         let mut backoff = sent.backoff();
-        let mut after = |took: Option<u64>| {
-            match took {
+        let mut after = |spent: Option<u64>| {
+            match spent {
                 Some(seconds) => {
                     sent.after_refusal(Duration::from_secs(seconds));
                 }

@@ -42,22 +42,22 @@ impl Follower {
     ) -> Result<Answers, RpcError> {
         // openraft waits for its backoff when the first request is taken. Taking it before
         // connecting prevents a tight loop of calls to a node that refuses connections.
-        let Some(first) = input.next().await else {
+        let Some(first_request) = input.next().await else {
             return Ok(stream::empty().boxed());
         };
-        let leader = first.vote.leader_id;
-        let input = stream::iter([first]).chain(input);
+        let leader = first_request.vote.leader_id;
+        let input = stream::iter([first_request]).chain(input);
         // A request may wait for the flush before its own.
-        let for_disk = self.links.map().flush(self.ordinal).min(SLOWEST_FLUSH) * 2;
-        let progress = Arc::new(AppendProgress::new(self.max_wait + for_disk));
-        let sending = Arc::clone(&progress);
-        let ending = Arc::clone(&progress);
+        let disk_time = self.links.map().flush(self.ordinal).min(SLOWEST_FLUSH) * 2;
+        let progress = Arc::new(AppendProgress::new(self.max_wait + disk_time));
+        let on_request = Arc::clone(&progress);
+        let on_end = Arc::clone(&progress);
         let requests = input.map(move |request| {
-            let request = wire::append_out(request);
-            sending.record_request(request.encoded_len());
+            let request = wire::encode_append(request);
+            on_request.record_request(request.encoded_len());
             request
         });
-        let end = stream::once(async move { ending.mark_ended() });
+        let end = stream::once(async move { on_end.mark_ended() });
         let requests = requests.chain(end.filter_map(|()| future::ready(None)));
         let answers = match timeout(self.max_wait, peer.append(requests.boxed())).await {
             Ok(Ok(answers)) => answers,

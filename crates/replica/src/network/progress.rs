@@ -14,15 +14,15 @@ use crate::wire;
 
 /// The slowest link that append streams support, in bytes a second: 1 Mbit/s. Pending requests get
 /// the additional time that such a link needs for them.
-const SLOWEST_LINK: u64 = 128 * 1024;
+const MIN_BYTES_PER_SECOND: u64 = 128 * 1024;
 
 /// Passes the answers on, and ends the stream if they no longer come.
 pub(super) fn watch_progress(
     answers: AppendResponses,
     progress: Arc<AppendProgress>,
 ) -> impl Stream<Item = Result<Appended, RpcError>> + Send {
-    stream::unfold(Some((answers, progress)), |open| async move {
-        let (mut answers, progress) = open?;
+    stream::unfold(Some((answers, progress)), |state| async move {
+        let (mut answers, progress) = state?;
         loop {
             let deadline = progress.deadline();
             match timeout_at(deadline, answers.next()).await {
@@ -36,9 +36,9 @@ pub(super) fn watch_progress(
                 Ok(None) => return None,
                 Ok(Some(Ok(answer))) => {
                     progress.record_answer();
-                    let answer = wire::appended_in(answer).map_err(|error| unreadable(&error));
-                    let open = answer.is_ok().then_some((answers, progress));
-                    return Some((answer, open));
+                    let answer = wire::decode_appended(answer).map_err(|error| unreadable(&error));
+                    let state = answer.is_ok().then_some((answers, progress));
+                    return Some((answer, state));
                 }
                 Ok(Some(Err(failure))) => return Some((Err(rpc_error(failure)), None)),
                 Err(_) if progress.is_overdue() => {
@@ -116,13 +116,13 @@ impl AppendProgress {
         let in_flight = self.lock();
         let bytes: usize = in_flight.requests.iter().sum();
         let bytes = u64::try_from(bytes).unwrap_or(u64::MAX);
-        let transfer_ms = bytes.saturating_mul(1000).checked_div(SLOWEST_LINK);
-        let from = if in_flight.requests.is_empty() {
+        let transfer_ms = bytes.saturating_mul(1000).checked_div(MIN_BYTES_PER_SECOND);
+        let start = if in_flight.requests.is_empty() {
             Instant::now()
         } else {
             in_flight.since
         };
-        from + self.max_wait + Duration::from_millis(transfer_ms.unwrap_or_default())
+        start + self.max_wait + Duration::from_millis(transfer_ms.unwrap_or_default())
     }
 
     fn is_overdue(&self) -> bool {

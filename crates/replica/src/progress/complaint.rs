@@ -17,7 +17,7 @@ pub(super) struct Complaint {
     /// The node that was deposed at the last count.
     deposed: Option<u64>,
     /// How many leaders were deposed during this wait.
-    changes: u32,
+    doublings: u32,
     /// The term in which `waited` is counted.
     term: u64,
     waited: Duration,
@@ -38,7 +38,7 @@ impl Complaint {
     }
 
     /// Adds `step` to the wait, if there is one. `leader` is `None` if this node leads or knows no leader.
-    pub(super) fn count(
+    pub(super) fn advance(
         &mut self,
         step: Duration,
         max_wait: Duration,
@@ -50,14 +50,14 @@ impl Complaint {
             return;
         }
         if std::mem::replace(&mut self.deposed, deposed) != deposed && deposed.is_some() {
-            self.changes = MAX_DOUBLINGS.min(self.changes + 1);
+            self.doublings = MAX_DOUBLINGS.min(self.doublings + 1);
             self.restart();
         }
         if std::mem::replace(&mut self.term, term) != term {
             self.restart();
         }
         self.waited = self.waited.saturating_add(step);
-        if self.waited >= max_wait.saturating_mul(1 << self.changes) {
+        if self.waited >= max_wait.saturating_mul(1 << self.doublings) {
             // If no other node has won since the majority agreed, the deposed one may lead again.
             self.accused = leader.filter(|_| leader != deposed);
             self.restart();

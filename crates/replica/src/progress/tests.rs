@@ -125,7 +125,7 @@ async fn judge_leader_lets_the_accused_lead_again_if_no_other_wins() {
     let (nodes, _night) = start(&[1], &[1, 2, 3]).await;
     // The others say that they are fit, but never stand.
     for node in &nodes[1..] {
-        node.inner.candidacy.bar();
+        node.inner.candidacy.mark_torn();
     }
     nodes[1].note_unanswered_report();
     sleep(Duration::from_secs(7)).await;
@@ -138,7 +138,7 @@ async fn judge_leader_lets_the_accused_lead_again_if_no_other_wins() {
 async fn judge_leader_lets_a_drained_node_stand_while_reports_wait() {
     let (nodes, _night) = start(&[1], &[2, 3]).await;
     nodes[1].stand_for_election(false);
-    nodes[2].inner.candidacy.bar();
+    nodes[2].inner.candidacy.mark_torn();
     nodes[0].shutdown().await;
     assert_eq!(changes(&nodes[2], 30).await, [0; 0]);
     nodes[2].note_unanswered_report();

@@ -54,7 +54,7 @@ struct CachedTable {
     keys: BTreeSet<SortedKey>,
     bytes: usize,
     /// The last commit that changed it.
-    changed: u64,
+    last_commit: u64,
 }
 
 /// A key with its first bytes as a number. That number decides most comparisons, so a search need not load the keys
@@ -62,15 +62,15 @@ struct CachedTable {
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct SortedKey {
     // INVARIANT: the key's first eight bytes, filled with zeros. So the derived order is that of the keys.
-    start: u64,
+    prefix: u64,
     key: Arc<[u8]>,
 }
 
 impl SortedKey {
     fn new(key: Arc<[u8]>) -> Self {
-        let start = std::array::from_fn(|index| key.get(index).copied().unwrap_or(0));
-        let start = u64::from_be_bytes(start);
-        Self { start, key }
+        let prefix = std::array::from_fn(|index| key.get(index).copied().unwrap_or(0));
+        let prefix = u64::from_be_bytes(prefix);
+        Self { prefix, key }
     }
 }
 
@@ -89,28 +89,28 @@ impl TableCache {
         Commits(self.written.load(Ordering::Acquire))
     }
 
-    /// The value at `key` after `after` commits.
+    /// The value at `key` after `as_of` commits.
     pub(super) fn read(
         &self,
-        after: Commits,
+        as_of: Commits,
         table: Table,
         key: &[u8],
     ) -> Result<Option<Value>, NotCached> {
-        let tables = self.shared();
-        let cached = unchanged_since(&tables, after, table)?;
+        let tables = self.read_lock();
+        let cached = unchanged_since(&tables, as_of, table)?;
         Ok(cached.rows.get(key).cloned())
     }
 
-    /// Visits the rows whose keys begin with `prefix`, ascending, after `after` commits, if they are few.
+    /// Visits the rows whose keys begin with `prefix`, ascending, after `as_of` commits, if they are few.
     pub(super) fn scan(
         &self,
-        after: Commits,
+        as_of: Commits,
         table: Table,
         prefix: &[u8],
         visit: Visit<'_>,
     ) -> Result<(), NotCached> {
-        let tables = self.shared();
-        let cached = unchanged_since(&tables, after, table)?;
+        let tables = self.read_lock();
+        let cached = unchanged_since(&tables, as_of, table)?;
         let mut matches = Vec::new();
         let keys = cached.keys.range(SortedKey::new(prefix.into())..);
         let keys = keys.map(|sorted| &sorted.key);
@@ -129,14 +129,14 @@ impl TableCache {
         Ok(())
     }
 
-    /// The last commit that changed one of the tables, if none has changed after `after` commits.
-    pub(super) fn changed<const N: usize>(
+    /// The last commit that changed one of the tables, if none has changed after `as_of` commits.
+    pub(super) fn last_change<const N: usize>(
         &self,
-        after: Commits,
+        as_of: Commits,
         tables: [Table; N],
     ) -> Result<Commits, NotCached> {
-        let cached = self.shared();
-        let changed = tables.map(|table| Ok(unchanged_since(&cached, after, table)?.changed));
+        let cached = self.read_lock();
+        let changed = tables.map(|table| Ok(unchanged_since(&cached, as_of, table)?.last_commit));
         let changed: Result<Vec<u64>, NotCached> = changed.into_iter().collect();
         changed.map(|commits| Commits(commits.into_iter().max().unwrap_or_default()))
     }
@@ -144,7 +144,7 @@ impl TableCache {
     /// Commits changes. `add` makes them visible to readers that do not use the cache.
     pub(super) fn commit<R>(&self, changes: Changes, add: impl FnOnce(Changes) -> R) -> R {
         let commit = self.next_commit();
-        absorb(&mut self.exclusive(), &changes, commit);
+        absorb(&mut self.write_lock(), &changes, commit);
         let added = add(changes);
         self.written.store(commit, Ordering::Release);
         added
@@ -152,7 +152,7 @@ impl TableCache {
 
     /// Empties the cache, so that every read uses the database.
     pub(super) fn clear(&self) {
-        self.exclusive().clear();
+        self.write_lock().clear();
     }
 
     /// Caches the tables of the first state, or of one that replaces it.
@@ -169,12 +169,12 @@ impl TableCache {
                     ControlFlow::Continue(())
                 }
             })?;
-            cached.changed = commit;
+            cached.last_commit = commit;
             // A table that was not read to its end is the largest, and is removed at once.
             tables.insert(*table, cached);
             evict_to(&mut tables, MAX_BYTES);
         }
-        *self.exclusive() = tables;
+        *self.write_lock() = tables;
         self.written.store(commit, Ordering::Release);
         Ok(())
     }
@@ -184,11 +184,11 @@ impl TableCache {
         self.written.load(Ordering::Acquire).saturating_add(1)
     }
 
-    fn shared(&self) -> RwLockReadGuard<'_, Tables> {
+    fn read_lock(&self) -> RwLockReadGuard<'_, Tables> {
         self.tables.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn exclusive(&self) -> RwLockWriteGuard<'_, Tables> {
+    fn write_lock(&self) -> RwLockWriteGuard<'_, Tables> {
         self.tables.write().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -199,7 +199,7 @@ impl CachedTable {
             let row = key.len().saturating_add(value.len());
             row.saturating_add(ROW_BYTES)
         };
-        let before = if let Some(value) = value {
+        let old_value = if let Some(value) = value {
             self.bytes = self.bytes.saturating_add(size(&value));
             if let Some(row) = self.rows.get_mut(key) {
                 Some(std::mem::replace(row, value))
@@ -209,25 +209,25 @@ impl CachedTable {
                 self.rows.insert(key, value)
             }
         } else {
-            self.rows.remove_entry(key).map(|(key, before)| {
+            self.rows.remove_entry(key).map(|(key, old_value)| {
                 self.keys.remove(&SortedKey::new(key));
-                before
+                old_value
             })
         };
-        if let Some(before) = before {
-            self.bytes = self.bytes.saturating_sub(size(&before));
+        if let Some(old_value) = old_value {
+            self.bytes = self.bytes.saturating_sub(size(&old_value));
         }
     }
 }
 
-/// The table, if it is cached and has not changed after `after` commits.
+/// The table, if it is cached and has not changed after `as_of` commits.
 fn unchanged_since(
     tables: &Tables,
-    after: Commits,
+    as_of: Commits,
     table: Table,
 ) -> Result<&CachedTable, NotCached> {
     let cached = tables.get(&table).ok_or(NotCached)?;
-    if cached.changed <= after.0 {
+    if cached.last_commit <= as_of.0 {
         Ok(cached)
     } else {
         Err(NotCached)
@@ -238,7 +238,7 @@ fn absorb(tables: &mut Tables, changes: &Changes, commit: u64) {
     for row in &changes.rows {
         if let Some(cached) = tables.get_mut(&row.table) {
             cached.put(&row.key, row.value.clone());
-            cached.changed = commit;
+            cached.last_commit = commit;
         }
     }
     evict_to(tables, MAX_BYTES);

@@ -46,16 +46,16 @@ const fn key(fact: Fact) -> &'static str {
     }
 }
 
-fn position(position: store::Position) -> Position {
+fn to_position(position: store::Position) -> Position {
     Position {
         index: position.index,
         term: position.term,
     }
 }
 
-fn record(entry: store::Entry) -> Record {
+fn to_record(entry: store::Entry) -> Record {
     Record {
-        position: position(entry.position()),
+        position: to_position(entry.position()),
         bytes: entry.payload,
     }
 }
@@ -65,7 +65,10 @@ impl Log for RocksLog {
         let bounds = self.database.bounds()?;
         let cut = bounds.purged.as_ref().map(|purged| purged.position);
         Ok(Bounds {
-            last: bounds.last.filter(|last| Some(*last) != cut).map(position),
+            last: bounds
+                .last
+                .filter(|last| Some(*last) != cut)
+                .map(to_position),
             purged: bounds.purged.map(|purged| purged.label),
         })
     }
@@ -107,7 +110,7 @@ impl Log for RocksLog {
             let reading = tokio::task::spawn_blocking(move || database.read(range, max_bytes));
             reading.await.map_err(io::Error::other)??
         };
-        Ok(entries.into_iter().map(record).collect())
+        Ok(entries.into_iter().map(to_record).collect())
     }
 
     async fn save(&self, fact: Fact, value: Bytes) -> io::Result<()> {

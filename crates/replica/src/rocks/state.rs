@@ -40,7 +40,7 @@ const DECODED_CAPACITY: usize = 2_048;
 const MAX_UNWRITTEN: usize = 8_192;
 
 /// The tables that a roster is read from.
-const ROSTER: [Table; 2] = [Table::County, Table::Unit];
+const ROSTER_TABLES: [Table; 2] = [Table::County, Table::Unit];
 
 /// The state of one node.
 #[derive(Debug)]
@@ -139,12 +139,12 @@ impl RocksState {
 
     /// Makes `image` the current one, unless a newer state was installed while it was made.
     fn set_if_newer(&self, image: &RocksImage) {
-        let end = |image: &RocksImage| {
+        let last_id = |image: &RocksImage| {
             let position = read_position(image.applied.clone());
             position.ok().and_then(|position| position.last_log_id)
         };
         let mut current = self.current();
-        if current.as_ref().and_then(end) <= end(image) {
+        if current.as_ref().and_then(last_id) <= last_id(image) {
             *current = Some(image.clone());
         }
     }
@@ -168,7 +168,7 @@ impl Drop for RocksState {
     }
 }
 
-fn storage(table: Table) -> impl FnOnce(store::Error) -> Fault {
+fn to_fault(table: Table) -> impl FnOnce(store::Error) -> Fault {
     move |error| Fault::Storage {
         table,
         what: io::Error::from(error).to_string(),
@@ -217,13 +217,13 @@ struct StoredRows<'a>(StateSnapshot<'a>);
 
 impl Tables for StoredRows<'_> {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
-        let row = self.0.get(table.name(), key).map_err(storage(table))?;
+        let row = self.0.get(table.name(), key).map_err(to_fault(table))?;
         Ok(row.map(Value::from))
     }
 
     fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
         let scanned = self.0.scan(table.name(), prefix, visit);
-        scanned.map_err(storage(table))
+        scanned.map_err(to_fault(table))
     }
 }
 
@@ -232,7 +232,7 @@ impl FrozenTables<'_> {
     /// first. [`Replica::applied_watch`](crate::Replica::applied_watch) is updated after the commit and must not be
     /// paired with data read here.
     pub fn applied_index(&self) -> Result<Option<u64>, Fault> {
-        let position = read_position(self.applied().map_err(storage(Table::Side))?);
+        let position = read_position(self.applied().map_err(to_fault(Table::Side))?);
         let position = position.map_err(|error| Fault::Storage {
             table: Table::Side,
             what: error.to_string(),
@@ -281,13 +281,13 @@ impl Tables for FrozenTables<'_> {
 
     fn kept_roster(&self) -> Option<Arc<Roster>> {
         let RocksState { cache, roster, .. } = self.state;
-        roster.get(cache.changed(self.commits, ROSTER).ok()?)
+        roster.get(cache.last_change(self.commits, ROSTER_TABLES).ok()?)
     }
 
-    fn keep_roster(&self, read: &Arc<Roster>) {
+    fn keep_roster(&self, new_roster: &Arc<Roster>) {
         let RocksState { cache, roster, .. } = self.state;
-        if let Ok(changed) = cache.changed(self.commits, ROSTER) {
-            roster.put(changed, Arc::clone(read));
+        if let Ok(changed) = cache.last_change(self.commits, ROSTER_TABLES) {
+            roster.put(changed, Arc::clone(new_roster));
         }
     }
 }

@@ -36,7 +36,7 @@ impl Unwritten {
     /// Adds a commit. Returns the number of rows that now wait.
     pub(super) fn add(&self, Changes { mut rows }: Changes, applied: Bytes) -> usize {
         rows.sort_by(|one, other| (one.table, &one.key).cmp(&(other.table, &other.key)));
-        let mut pending = self.exclusive();
+        let mut pending = self.write_lock();
         Arc::make_mut(&mut pending.0).push(Arc::new(Commit { rows, applied }));
         pending.0.iter().map(|commit| commit.rows.len()).sum()
     }
@@ -44,7 +44,7 @@ impl Unwritten {
     /// Returns the pending commits and a snapshot of the database. No later commit is written until `snapshot` has
     /// returned, so the two together are the state at one moment.
     pub(super) fn pending_with_snapshot<S>(&self, snapshot: impl FnOnce() -> S) -> (Pending, S) {
-        let pending = self.shared();
+        let pending = self.read_lock();
         (pending.clone(), snapshot())
     }
 
@@ -54,7 +54,7 @@ impl Unwritten {
         write: impl FnOnce(Batch<'_>, &[u8]) -> Result<(), E>,
     ) -> Result<(), E> {
         let _guard = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
-        let pending = self.shared().clone();
+        let pending = self.read_lock().clone();
         let Some(applied) = pending.applied() else {
             return Ok(());
         };
@@ -64,15 +64,15 @@ impl Unwritten {
         batch.sort_by_key(|row| (row.table, &row.key));
         batch.dedup_by_key(|row| (row.table, &row.key));
         write(batch, applied)?;
-        Arc::make_mut(&mut self.exclusive().0).drain(..pending.0.len());
+        Arc::make_mut(&mut self.write_lock().0).drain(..pending.0.len());
         Ok(())
     }
 
-    fn shared(&self) -> RwLockReadGuard<'_, Pending> {
+    fn read_lock(&self) -> RwLockReadGuard<'_, Pending> {
         self.commits.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn exclusive(&self) -> RwLockWriteGuard<'_, Pending> {
+    fn write_lock(&self) -> RwLockWriteGuard<'_, Pending> {
         self.commits.write().unwrap_or_else(PoisonError::into_inner)
     }
 }

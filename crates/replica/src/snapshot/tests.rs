@@ -11,7 +11,7 @@ use proto::raft::snapshot_frame::Frame;
 use proto::raft::{FileEnd, SnapshotEnd, SnapshotFrame};
 
 use super::{
-    CHUNK_BYTES, Failure, ReceivedSnapshot, check_fetched, check_sent, frames, header, receive,
+    CHUNK_BYTES, ErrorSlot, ReceivedSnapshot, check_fetched, check_sent, frames, header, receive,
 };
 use crate::config::BlockingExecutor;
 use crate::error::RefusedMessage;
@@ -63,7 +63,7 @@ fn state() -> SimState {
 async fn sent(state: &SimState) -> Vec<SnapshotFrame> {
     let image = state.freeze().unwrap();
     let header = header(Some(&Vote::new_committed(3, LEADER)), &meta());
-    let failure = Failure::default();
+    let failure = ErrorSlot::default();
     let frames = frames(
         header,
         image,
@@ -181,7 +181,7 @@ const DAMAGES: [Damage; 16] = [
     }),
     ("another position than its own", |frames| {
         if let Some(Frame::Header(header)) = &mut frames[0].frame {
-            header.last_log_id = Some(wire::log_id_out(at(3, 39)));
+            header.last_log_id = Some(wire::encode_log_id(at(3, 39)));
         }
     }),
 ];

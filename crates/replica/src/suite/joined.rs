@@ -17,18 +17,18 @@ use crate::{Inbound, PeerNode, RefusedMessage, Replica, ReplicaConfig};
 
 /// The nodes that can be called.
 #[derive(Clone, Default)]
-pub(crate) struct JoinedNodes(Arc<Mutex<Wires>>);
+pub(crate) struct JoinedNodes(Arc<Mutex<Network>>);
 
 #[derive(Default)]
-struct Wires {
-    up: BTreeMap<u64, Inbound<SimState>>,
+struct Network {
+    running: BTreeMap<u64, Inbound<SimState>>,
     disks: BTreeMap<u64, SimDisk>,
     /// The calls `(from, to)` that find no connection.
     closed: BTreeSet<(u64, u64)>,
     /// The node whose probes, answers to probes and entries are lost.
     losing_large: Option<u64>,
     /// Whether every node refuses snapshots.
-    full: bool,
+    is_disk_full: bool,
     /// How many snapshots have been sent.
     snapshots: usize,
     /// How many append streams have been opened.
@@ -51,7 +51,7 @@ impl JoinedNodes {
         });
         let (log, state) = (Arc::new(disk.log()), Arc::new(disk.state()));
         let replica = Replica::start(config, log, state, transport).await.unwrap();
-        self.lock().up.insert(ordinal, replica.inbound());
+        self.lock().running.insert(ordinal, replica.inbound());
         if ordinal == 1 {
             replica
                 .initialize(
@@ -84,12 +84,12 @@ impl JoinedNodes {
 
     /// Cuts a node off. [`heal`](Self::heal) takes the returned value.
     pub(crate) fn cut(&self, ordinal: u64) -> Option<Inbound<SimState>> {
-        self.lock().up.remove(&ordinal)
+        self.lock().running.remove(&ordinal)
     }
 
     /// Lets a node be called again.
     pub(crate) fn heal(&self, inbound: Inbound<SimState>) {
-        self.lock().up.insert(inbound.ordinal(), inbound);
+        self.lock().running.insert(inbound.ordinal(), inbound);
     }
 
     /// Refuses these calls `(from, to)`, and no others.
@@ -109,7 +109,7 @@ impl JoinedNodes {
 
     /// Makes every node refuse snapshots, or accept them again.
     pub(crate) fn refuse_snapshots(&self, refuse: bool) {
-        self.lock().full = refuse;
+        self.lock().is_disk_full = refuse;
     }
 
     /// How many snapshots were sent until now.
@@ -117,7 +117,7 @@ impl JoinedNodes {
         self.lock().snapshots
     }
 
-    fn lock(&self) -> MutexGuard<'_, Wires> {
+    fn lock(&self) -> MutexGuard<'_, Network> {
         self.0.lock().unwrap()
     }
 }
@@ -150,14 +150,14 @@ impl Transport for Caller {
 
 impl JoinedClient {
     fn inbound(&self) -> Result<Inbound<SimState>, PeerFailure> {
-        let wires = self.joined.lock();
-        let is_open = !wires.closed.contains(&(self.from, self.to));
-        let inbound = wires.up.get(&self.to).filter(|_| is_open).cloned();
+        let network = self.joined.lock();
+        let is_open = !network.closed.contains(&(self.from, self.to));
+        let inbound = network.running.get(&self.to).filter(|_| is_open).cloned();
         inbound.ok_or_else(|| PeerFailure::Unreachable("connection refused".to_owned()))
     }
 }
 
-fn lost(refused: &RefusedMessage) -> PeerFailure {
+fn to_failure(refused: &RefusedMessage) -> PeerFailure {
     PeerFailure::Broken(refused.to_string())
 }
 
@@ -177,13 +177,13 @@ impl Peer for JoinedClient {
             .inbound()?
             .append(self.from, requests.map(Ok::<_, RefusedMessage>));
         Ok(answers
-            .map(|answer| answer.map_err(|refused| lost(&refused)))
+            .map(|answer| answer.map_err(|refused| to_failure(&refused)))
             .boxed())
     }
 
     async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, PeerFailure> {
         let answer = self.inbound()?.vote(self.from, request).await;
-        answer.map_err(|refused| lost(&refused))
+        answer.map_err(|refused| to_failure(&refused))
     }
 
     async fn pre_vote(
@@ -191,7 +191,7 @@ impl Peer for JoinedClient {
         request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, PeerFailure> {
         let answer = self.inbound()?.pre_vote(self.from, request).await;
-        answer.map_err(|refused| lost(&refused))
+        answer.map_err(|refused| to_failure(&refused))
     }
 
     async fn snapshot(
@@ -199,21 +199,21 @@ impl Peer for JoinedClient {
         frames: BoxStream<'static, raft::SnapshotFrame>,
     ) -> Result<raft::SnapshotResponse, PeerFailure> {
         let inbound = self.inbound()?;
-        let full = {
-            let mut wires = self.joined.lock();
-            wires.snapshots += 1;
-            wires.full
+        let is_disk_full = {
+            let mut network = self.joined.lock();
+            network.snapshots += 1;
+            network.is_disk_full
         };
-        if full {
+        if is_disk_full {
             let _all = frames.count().await;
-            return Err(lost(&RefusedMessage::Storage(
+            return Err(to_failure(&RefusedMessage::Storage(
                 "no space left on device".to_owned(),
             )));
         }
         let answer = inbound
             .snapshot(self.from, frames.map(Ok::<_, RefusedMessage>))
             .await;
-        answer.map_err(|refused| lost(&refused))
+        answer.map_err(|refused| to_failure(&refused))
     }
 
     async fn transfer_leader(
@@ -221,7 +221,7 @@ impl Peer for JoinedClient {
         request: raft::TransferLeaderRequest,
     ) -> Result<raft::TransferLeaderResponse, PeerFailure> {
         let answer = self.inbound()?.transfer_leader(self.from, request).await;
-        answer.map_err(|refused| lost(&refused))
+        answer.map_err(|refused| to_failure(&refused))
     }
 
     async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
@@ -241,9 +241,9 @@ impl Peer for JoinedClient {
         request: raft::FetchSnapshotRequest,
     ) -> Result<SnapshotFrames, PeerFailure> {
         let frames = self.inbound()?.fetch_snapshot(self.from, request).await;
-        let frames = frames.map_err(|refused| lost(&refused))?;
+        let frames = frames.map_err(|refused| to_failure(&refused))?;
         Ok(frames
-            .map(|frame| frame.map_err(|refused| lost(&refused)))
+            .map(|frame| frame.map_err(|refused| to_failure(&refused)))
             .boxed())
     }
 }

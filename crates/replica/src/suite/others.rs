@@ -12,7 +12,7 @@ use proto::raft;
 use super::sim::disk::SimDisk;
 use crate::config::BlockingExecutor;
 use crate::seams::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, State, Transport};
-use crate::snapshot::{self, Failure};
+use crate::snapshot::{self, ErrorSlot};
 use crate::types::{LeaderId, LogId, Membership, SnapshotMeta, StoredMembership, Vote};
 use crate::{PeerNode, wire};
 
@@ -57,16 +57,16 @@ impl OtherMembers {
 }
 
 /// A client for one of them.
-pub(crate) struct Other {
+pub(crate) struct OtherMember {
     snapshot: Option<LogId>,
     vote: Option<VoteState>,
 }
 
 impl Transport for OtherMembers {
-    type Peer = Other;
+    type Peer = OtherMember;
 
-    fn peer(&self, ordinal: u64, _node: &PeerNode, _lane: Lane) -> Other {
-        Other {
+    fn peer(&self, ordinal: u64, _node: &PeerNode, _lane: Lane) -> OtherMember {
+        OtherMember {
             snapshot: self.snapshots.get(&ordinal).copied(),
             vote: self.votes.get(&ordinal).copied(),
         }
@@ -77,7 +77,7 @@ fn no_answer<T>() -> Result<T, PeerFailure> {
     Err(PeerFailure::Unreachable("no answer".to_owned()))
 }
 
-impl Peer for Other {
+impl Peer for OtherMember {
     async fn append(
         &self,
         _requests: BoxStream<'static, raft::AppendRequest>,
@@ -96,7 +96,7 @@ impl Peer for Other {
         let Some((vote, last)) = self.vote else {
             return no_answer();
         };
-        Ok(wire::vote_response_out(&VoteResponse::new(
+        Ok(wire::encode_vote_response(&VoteResponse::new(
             vote, last, false,
         )))
     }
@@ -132,10 +132,10 @@ impl Peer for Other {
 }
 
 /// The frames of a snapshot that covers the log of these members' cluster up to `last`. It comes
-/// from the leader with this `vote`, or answers a fetch if there is none. It is made in `theirs`,
+/// from the leader with this `vote`, or answers a fetch if there is none. It is made in `sender_state`,
 /// which must be empty.
 pub(crate) fn snapshot_up_to(
-    theirs: &impl State,
+    sender_state: &impl State,
     vote: Option<&Vote>,
     last: LogId,
 ) -> BoxStream<'static, raft::SnapshotFrame> {
@@ -149,13 +149,13 @@ pub(crate) fn snapshot_up_to(
         last_membership: StoredMembership::new(founded, members()),
     };
     let nothing = Changes { rows: Vec::new() };
-    theirs
+    sender_state
         .commit(nothing, wire::applied_to_bytes(&meta))
         .unwrap();
     snapshot::frames(
         snapshot::header(vote, &meta),
-        theirs.freeze().unwrap(),
+        sender_state.freeze().unwrap(),
         BlockingExecutor::InPlace,
-        Failure::default(),
+        ErrorSlot::default(),
     )
 }

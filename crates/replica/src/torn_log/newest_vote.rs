@@ -53,18 +53,18 @@ pub(crate) async fn save_newest_vote<L: Log, S: State, T: Transport>(
     state: &S,
     transport: &T,
 ) -> Result<(), Error> {
-    let membership = membership(log, state).await.map_err(Error::fatal)?;
+    let membership = last_membership(log, state).await.map_err(Error::fatal)?;
     let own_leader = log.fact(Fact::Vote).map_err(Error::fatal)?;
     let own_leader = own_leader.map(wire::vote_from_bytes).transpose();
     let own_leader = own_leader.map_err(Error::fatal)?.map(|vote| vote.leader_id);
     sleep(config.vote_deadline).await;
 
-    let others: Vec<_> = membership
+    let peers: Vec<_> = membership
         .nodes()
         .filter(|(member, _)| **member != config.ordinal)
         .collect();
-    let mut missing: BTreeSet<u64> = others.iter().map(|(member, _)| **member).collect();
-    let mut answers: FuturesUnordered<_> = others
+    let mut missing: BTreeSet<u64> = peers.iter().map(|(member, _)| **member).collect();
+    let mut answers: FuturesUnordered<_> = peers
         .into_iter()
         .map(|(member, node)| async move {
             (*member, fetch_vote(transport, config, *member, node).await)
@@ -113,7 +113,7 @@ fn has_enough_answers(membership: &Membership, ordinal: u64, missing: &BTreeSet<
 }
 
 /// The last membership in the state and the log. A newer one may have been torn off.
-async fn membership<L: Log, S: State>(log: &L, state: &S) -> io::Result<Membership> {
+async fn last_membership<L: Log, S: State>(log: &L, state: &S) -> io::Result<Membership> {
     let applied = machine::position(state)?;
     let mut membership = applied.last_membership.membership().clone();
     let mut next = applied

@@ -38,8 +38,8 @@ async fn node_three(disk: &SimDisk, others: OtherMembers) -> Result<Replica<SimS
 
 fn candidate(term: u64) -> raft::VoteRequest {
     raft::VoteRequest {
-        vote: Some(wire::vote_out(&Vote::new(term, 1))),
-        last_log_id: Some(wire::log_id_out(at(term, 9))),
+        vote: Some(wire::encode_vote(&Vote::new(term, 1))),
+        last_log_id: Some(wire::encode_log_id(at(term, 9))),
         ..raft::VoteRequest::default()
     }
 }
@@ -64,7 +64,7 @@ fn blank(term: u64, index: u64) -> Entry {
 
 /// Sends an append request from a leader of `term`, and returns whether the node accepted it.
 async fn send(replica: &Replica<SimState>, term: u64, after: LogId, entries: Vec<Entry>) -> bool {
-    let request = wire::append_out(AppendEntries {
+    let request = wire::encode_append(AppendEntries {
         vote: Vote::new_committed(term, 1),
         prev_log_id: Some(after),
         entries,
@@ -73,7 +73,7 @@ async fn send(replica: &Replica<SimState>, term: u64, after: LogId, entries: Vec
     let requests = stream::iter([Ok::<_, RefusedMessage>(request)]);
     let mut answers = replica.inbound().append(1, requests);
     let answer = answers.next().await.unwrap().unwrap();
-    wire::appended_in(answer).unwrap().is_ok()
+    wire::decode_appended(answer).unwrap().is_ok()
 }
 
 #[tokio::test(start_paused = true)]

@@ -54,7 +54,7 @@ impl LogCache {
             .map(|entry| entry.index)
             .or_else(|| contents.purged.as_ref().map(|purged| purged.position.index))
             .map_or(0, |index| index.saturating_add(1));
-        let mut tail = Self {
+        let mut cache = Self {
             purged: contents.purged,
             end,
             cached: VecDeque::new(),
@@ -64,9 +64,9 @@ impl LogCache {
             generation: 0,
         };
         if let Some(last) = contents.last {
-            tail.push(last);
+            cache.push(last);
         }
-        tail
+        cache
     }
 
     /// The first index that is not purged.
@@ -100,8 +100,8 @@ impl LogCache {
             return (Bounds { purged, last }, None);
         }
         let last = self.cached.back().map(Entry::position);
-        let unread = last.is_none().then(|| self.end.saturating_sub(1));
-        (Bounds { purged, last }, unread)
+        let uncached_index = last.is_none().then(|| self.end.saturating_sub(1));
+        (Bounds { purged, last }, uncached_index)
     }
 
     /// Checks that `entries` may follow: no gap, no falling term, no payload beyond the limit.
@@ -111,7 +111,7 @@ impl LogCache {
         let mut term = bounds.last.map_or(0, |last| last.term);
         for Entry {
             index,
-            term: next,
+            term: next_term,
             payload,
         } in entries
         {
@@ -120,9 +120,9 @@ impl LogCache {
                     "entry {index} does not follow the log, which ends before {expected}"
                 )));
             }
-            if *next < term {
+            if *next_term < term {
                 return Err(Error::misuse(format!(
-                    "entry {index} has term {next} after term {term}"
+                    "entry {index} has term {next_term} after term {term}"
                 )));
             }
             if payload.len() > LogDb::MAX_PAYLOAD {
@@ -132,7 +132,7 @@ impl LogCache {
                     LogDb::MAX_PAYLOAD
                 )));
             }
-            term = *next;
+            term = *next_term;
             expected = expected.saturating_add(1);
         }
         Ok(())
@@ -176,21 +176,21 @@ impl LogCache {
     /// removed before.
     pub(super) fn purge(&mut self, upto: &Purged) -> Option<Range<u64>> {
         let first = self.first();
-        let after = upto.position.index.saturating_add(1);
-        if after <= first {
+        let new_first = upto.position.index.saturating_add(1);
+        if new_first <= first {
             return None;
         }
         self.purged = Some(upto.clone());
-        self.end = self.end.max(after);
+        self.end = self.end.max(new_first);
         while self
             .cached
             .front()
-            .is_some_and(|oldest| oldest.index < after)
+            .is_some_and(|oldest| oldest.index < new_first)
         {
             self.pop_first();
         }
         self.generation = self.generation.wrapping_add(1);
-        Some(first..after)
+        Some(first..new_first)
     }
 
     /// Records that the writer has made everything below `end` durable.
@@ -226,24 +226,24 @@ impl LogCache {
 
     pub(super) fn plan_read(&self, range: Range<u64>, max_bytes: usize) -> ReadPlan {
         let start = range.start.max(self.first());
-        let stop = range.end.min(self.end);
+        let end = range.end.min(self.end);
         let first_cached = self.cached.front().map_or(self.end, |oldest| oldest.index);
-        let from_disk = start..stop.min(first_cached);
+        let from_disk = start..end.min(first_cached);
         let mut cached = Vec::new();
         let skipped = usize::try_from(start.saturating_sub(first_cached)).unwrap_or(usize::MAX);
-        let wanted = self
+        let in_range = self
             .cached
             .iter()
             .skip(skipped)
-            .take_while(|entry| entry.index < stop);
-        take_within(&mut cached, wanted.cloned(), max_bytes);
+            .take_while(|entry| entry.index < end);
+        take_within(&mut cached, in_range.cloned(), max_bytes);
         ReadPlan {
             from_disk: if start < from_disk.end {
                 from_disk
             } else {
                 0..0
             },
-            cached: if start < stop { cached } else { Vec::new() },
+            cached: if start < end { cached } else { Vec::new() },
             generation: self.generation,
         }
     }
@@ -269,11 +269,11 @@ impl LogCache {
 /// Moves entries while their payloads fit into `budget`. The first entry always fits.
 pub(super) fn take_within(
     taken: &mut Vec<Entry>,
-    from: impl IntoIterator<Item = Entry>,
+    source: impl IntoIterator<Item = Entry>,
     budget: usize,
 ) {
     let mut used = 0_usize;
-    for entry in from {
+    for entry in source {
         used = used.saturating_add(entry.payload.len());
         if used > budget && !taken.is_empty() {
             return;
@@ -313,97 +313,100 @@ mod tests {
 
     #[test]
     fn a_truncation_lowers_what_counts_as_flushed_before_the_writer_has_come_to_it() {
-        let mut tail = LogCache::new(Contents::default());
-        tail.append(&entries(0..10, 1));
-        tail.appended(5);
-        assert_eq!(tail.flushed_end(), 5);
-        tail.truncate(3);
-        assert_eq!(tail.flushed_end(), 3);
-        tail.append(&entries(3..6, 2));
+        let mut cache = LogCache::new(Contents::default());
+        cache.append(&entries(0..10, 1));
+        cache.appended(5);
+        assert_eq!(cache.flushed_end(), 5);
+        cache.truncate(3);
+        assert_eq!(cache.flushed_end(), 3);
+        cache.append(&entries(3..6, 2));
         // The writer now finishes the ten entries that were queued before the truncation.
-        tail.appended(10);
+        cache.appended(10);
         assert_eq!(
-            tail.flushed_end(),
+            cache.flushed_end(),
             3,
             "entries about to be cut off do not count"
         );
-        tail.truncated();
-        assert_eq!(tail.flushed_end(), 3);
-        tail.appended(6);
-        assert_eq!(tail.flushed_end(), 6);
+        cache.truncated();
+        assert_eq!(cache.flushed_end(), 3);
+        cache.appended(6);
+        assert_eq!(cache.flushed_end(), 6);
     }
 
     #[test]
     fn a_purge_beyond_the_end_leaves_an_empty_log_that_goes_on_behind_it() {
-        let mut tail = LogCache::new(Contents::default());
-        tail.append(&entries(0..4, 1));
-        assert_eq!(tail.purge(&purged(9, 3)), Some(0..10));
-        assert_eq!(tail.bounds().0.last, Some(Position { index: 9, term: 3 }));
-        assert!(tail.check(&[entry(4, 3)]).is_err());
+        let mut cache = LogCache::new(Contents::default());
+        cache.append(&entries(0..4, 1));
+        assert_eq!(cache.purge(&purged(9, 3)), Some(0..10));
+        assert_eq!(cache.bounds().0.last, Some(Position { index: 9, term: 3 }));
+        assert!(cache.check(&[entry(4, 3)]).is_err());
         assert!(
-            tail.check(&[entry(10, 2)]).is_err(),
+            cache.check(&[entry(10, 2)]).is_err(),
             "a term below the snapshot's"
         );
-        assert!(tail.check(&[entry(10, 3)]).is_ok());
-        tail.purged(Position { index: 9, term: 3 });
-        assert_eq!(tail.flushed_end(), 10);
-        assert_eq!(tail.purge(&purged(9, 3)), None);
+        assert!(cache.check(&[entry(10, 3)]).is_ok());
+        cache.purged(Position { index: 9, term: 3 });
+        assert_eq!(cache.flushed_end(), 10);
+        assert_eq!(cache.purge(&purged(9, 3)), None);
     }
 
     #[test]
     fn a_range_is_split_between_disk_and_memory() {
         let last = Some(entry(4, 1));
-        let mut tail = LogCache::new(Contents {
+        let mut cache = LogCache::new(Contents {
             purged: Some(purged(1, 1)),
             last,
         });
-        tail.append(&entries(5..8, 1));
-        let plan = tail.plan_read(0..7, usize::MAX);
+        cache.append(&entries(5..8, 1));
+        let plan = cache.plan_read(0..7, usize::MAX);
         assert_eq!(
             (plan.from_disk, indexes(&plan.cached)),
             (2..4, vec![4, 5, 6])
         );
-        let plan = tail.plan_read(5..100, usize::MAX);
+        let plan = cache.plan_read(5..100, usize::MAX);
         assert_eq!(
             (plan.from_disk, indexes(&plan.cached)),
             (0..0, vec![5, 6, 7])
         );
-        let plan = tail.plan_read(2..3, usize::MAX);
+        let plan = cache.plan_read(2..3, usize::MAX);
         assert_eq!((plan.from_disk, indexes(&plan.cached)), (2..3, vec![]));
-        let plan = tail.plan_read(8..9, usize::MAX);
+        let plan = cache.plan_read(8..9, usize::MAX);
         assert_eq!((plan.from_disk, indexes(&plan.cached)), (0..0, vec![]));
-        let plan = tail.plan_read(5..8, 20);
+        let plan = cache.plan_read(5..8, 20);
         assert_eq!(indexes(&plan.cached), [5, 6], "ten bytes each");
-        let plan = tail.plan_read(5..8, 0);
+        let plan = cache.plan_read(5..8, 0);
         assert_eq!(indexes(&plan.cached), [5], "one always fits");
     }
 
     #[test]
     fn entries_that_are_not_durable_are_never_evicted() {
-        let mut tail = LogCache::new(Contents::default());
+        let mut cache = LogCache::new(Contents::default());
         let big = |index| Entry {
             index,
             term: 1,
             payload: Bytes::from(vec![0; CACHE_BYTES / 2]),
         };
-        tail.append(&[big(0), big(1), big(2), big(3)]);
-        tail.evict();
-        assert_eq!(tail.plan_read(0..4, usize::MAX).cached.len(), 4);
-        tail.appended(1);
-        tail.evict();
-        assert_eq!(indexes(&tail.plan_read(0..4, usize::MAX).cached), [1, 2, 3]);
-        tail.appended(4);
-        tail.evict();
-        assert_eq!(indexes(&tail.plan_read(0..4, usize::MAX).cached), [2, 3]);
+        cache.append(&[big(0), big(1), big(2), big(3)]);
+        cache.evict();
+        assert_eq!(cache.plan_read(0..4, usize::MAX).cached.len(), 4);
+        cache.appended(1);
+        cache.evict();
+        assert_eq!(
+            indexes(&cache.plan_read(0..4, usize::MAX).cached),
+            [1, 2, 3]
+        );
+        cache.appended(4);
+        cache.evict();
+        assert_eq!(indexes(&cache.plan_read(0..4, usize::MAX).cached), [2, 3]);
     }
 
     #[test]
     fn a_truncation_below_the_cache_leaves_the_last_term_to_be_read() {
         let last = Some(entry(4, 1));
-        let mut tail = LogCache::new(Contents { purged: None, last });
-        assert_eq!(tail.truncate(3), 3..5);
+        let mut cache = LogCache::new(Contents { purged: None, last });
+        assert_eq!(cache.truncate(3), 3..5);
         assert_eq!(
-            tail.bounds(),
+            cache.bounds(),
             (
                 Bounds {
                     purged: None,
@@ -412,9 +415,9 @@ mod tests {
                 Some(2)
             )
         );
-        assert_eq!(tail.truncate(0), 0..3);
+        assert_eq!(cache.truncate(0), 0..3);
         assert_eq!(
-            tail.bounds(),
+            cache.bounds(),
             (
                 Bounds {
                     purged: None,

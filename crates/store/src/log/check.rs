@@ -124,8 +124,8 @@ fn open_database(
         WalCondition::Torn => damaged("writes are missing before later ones"),
         WalCondition::Whole => match open(false, TornTailPolicy::Strict) {
             Ok(disk) => return Ok((disk, Recovery::Clean)),
-            Err(refusal) if error::is_damage(&refusal) => open_error(refusal),
-            Err(refusal) => return Err(open_error(refusal)),
+            Err(cause) if error::is_damage(&cause) => open_error(cause),
+            Err(cause) => return Err(open_error(cause)),
         },
     };
     if mark.boot == *boot {
@@ -145,7 +145,7 @@ fn open_database(
 }
 
 /// The database names its owner too, so that a log folder copied from another node is found.
-fn check_owner(disk: &LogDatabase, identity: &Identity, was_marked: bool) -> Result<(), Error> {
+fn check_owner(disk: &LogDatabase, identity: &Identity, has_mark: bool) -> Result<(), Error> {
     let text = identity.to_text()?;
     match disk.owner()? {
         Some(found) if found == text.as_bytes() => Ok(()),
@@ -159,7 +159,7 @@ fn check_owner(disk: &LogDatabase, identity: &Identity, was_marked: bool) -> Res
                 expected: identity.owner(),
             })
         }
-        None if was_marked => Err(disk.damaged("it does not name its owner")),
+        None if has_mark => Err(disk.damaged("it does not name its owner")),
         None => disk.put_owner(&text),
     }
 }

@@ -29,7 +29,7 @@ pub(super) struct LogDatabase {
 
 /// Where a read of consecutive entries ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Extent {
+pub(super) enum ReadEnd {
     /// At the end of the range.
     Whole,
     /// At the limit of bytes.
@@ -38,7 +38,7 @@ pub(super) enum Extent {
     Missing(u64),
 }
 
-impl Extent {
+impl ReadEnd {
     pub(super) fn is_whole(self) -> bool {
         self == Self::Whole
     }
@@ -80,7 +80,7 @@ impl LogDatabase {
         let files = files::list(&self.path).ok()?;
         let names = files.iter().filter_map(|file| file.file_name()?.to_str());
         let names: BTreeSet<&str> = names.collect();
-        let has = |pattern: &str| match pattern.split_once('*') {
+        let exists = |pattern: &str| match pattern.split_once('*') {
             Some((start, end)) => names
                 .iter()
                 .any(|it| it.starts_with(start) && it.ends_with(end)),
@@ -88,7 +88,7 @@ impl LogDatabase {
         };
         let tables = tables.iter().map(|it| it.name.trim_start_matches('/'));
         let mut needed = ["CURRENT", "MANIFEST-*", "*.log"].into_iter().chain(tables);
-        needed.find(|it| !has(it)).map(|it| format!("log/{it}"))
+        needed.find(|it| !exists(it)).map(|it| format!("log/{it}"))
     }
 
     /// RocksDB's count of changes, which never decreases unless changes were lost.
@@ -112,29 +112,29 @@ impl LogDatabase {
         &self,
         range: Range<u64>,
         max_bytes: usize,
-    ) -> Result<(Vec<Entry>, Extent), Error> {
+    ) -> Result<(Vec<Entry>, ReadEnd), Error> {
         let mut entries = Vec::new();
         let mut used = 0_usize;
         let mut expected = range.start;
-        let mut extent = Extent::Whole;
+        let mut read_end = ReadEnd::Whole;
         self.visit(range.clone(), |entry| {
             if entry.index != expected {
-                extent = Extent::Missing(expected);
+                read_end = ReadEnd::Missing(expected);
                 return false;
             }
             used = used.saturating_add(entry.payload.len());
             if used > max_bytes && !entries.is_empty() {
-                extent = Extent::Limited;
+                read_end = ReadEnd::Limited;
                 return false;
             }
             expected = expected.saturating_add(1);
             entries.push(entry);
             true
         })?;
-        if extent.is_whole() && expected < range.end {
-            extent = Extent::Missing(expected);
+        if read_end.is_whole() && expected < range.end {
+            read_end = ReadEnd::Missing(expected);
         }
-        Ok((entries, extent))
+        Ok((entries, read_end))
     }
 
     /// Visits the entries of `range` in order, and checks each against its own checksum.

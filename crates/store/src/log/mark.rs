@@ -125,8 +125,8 @@ impl Mark {
             boot: BootId::parse(lines.next()?.strip_prefix("boot ")?).ok()?,
             position: match lines.next()?.strip_prefix("position ")? {
                 "-" => None,
-                both => {
-                    let (index, term) = both.split_once(' ')?;
+                pair => {
+                    let (index, term) = pair.split_once(' ')?;
                     Some(Position {
                         index: number(index)?,
                         term: number(term)?,

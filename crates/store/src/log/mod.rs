@@ -146,7 +146,7 @@ pub trait LogObserver: Send + Sync {
 impl LogObserver for () {}
 
 /// The key of the empty value that [`LogDb::rewrite`] writes.
-const REWRITTEN: &str = "rewritten";
+const REWRITE_KEY: &str = "rewritten";
 
 /// The options for opening a log.
 #[derive(Clone, derive_more::Debug)]
@@ -284,7 +284,7 @@ impl LogDb {
         // writes.
         let (done, written) = std::sync::mpsc::sync_channel(1);
         let done = Box::new(move |result| drop(done.send(result)));
-        self.save_meta(REWRITTEN, Bytes::new(), done);
+        self.save_meta(REWRITE_KEY, Bytes::new(), done);
         written.recv().map_err(|_| Error::Stopped {
             reason: "its writer has ended".to_owned(),
         })??;
@@ -299,8 +299,8 @@ impl LogDb {
 
     /// The ends of the log, including entries that are not yet durable.
     pub fn bounds(&self) -> Result<Bounds, Error> {
-        let (bounds, unread) = self.shared.bounds()?;
-        let Some(index) = unread else {
+        let (bounds, uncached_index) = self.shared.bounds()?;
+        let Some(index) = uncached_index else {
             return Ok(bounds);
         };
         // Right after a truncation, the last entry may be older than the cache.

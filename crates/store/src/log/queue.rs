@@ -117,7 +117,7 @@ pub(super) struct SharedQueue {
 struct State {
     queue: VecDeque<AcceptedOperation>,
     queued_bytes: usize,
-    tail: LogCache,
+    cache: LogCache,
     /// The caller's values as accepted.
     metas: BTreeMap<String, Bytes>,
     phase: Phase,
@@ -148,14 +148,14 @@ impl Phase {
 
 impl SharedQueue {
     pub(super) fn new(contents: Contents, metas: BTreeMap<String, Bytes>) -> Self {
-        let tail = LogCache::new(contents);
+        let cache = LogCache::new(contents);
         Self {
             test_requested: AtomicBool::new(false),
-            flushed_end: AtomicU64::new(tail.flushed_end()),
+            flushed_end: AtomicU64::new(cache.flushed_end()),
             state: Mutex::new(State {
                 queue: VecDeque::new(),
                 queued_bytes: 0,
-                tail,
+                cache,
                 metas,
                 phase: Phase::Open,
                 delays_notes: false,
@@ -184,7 +184,7 @@ impl SharedQueue {
                     .push_back(AcceptedOperation { operation, removed });
                 // Lowered under the lock. Otherwise the writer could raise it in between.
                 self.flushed_end
-                    .store(state.tail.flushed_end(), Ordering::Release);
+                    .store(state.cache.flushed_end(), Ordering::Release);
                 drop(state);
                 if !is_delayed {
                     self.has_work.notify_one();
@@ -237,25 +237,25 @@ impl SharedQueue {
             match &accepted.operation {
                 Operation::Append { entries, .. } => {
                     if let Some(last) = entries.last() {
-                        state.tail.appended(last.index.saturating_add(1));
+                        state.cache.appended(last.index.saturating_add(1));
                     }
                 }
-                Operation::Truncate { .. } => state.tail.truncated(),
-                Operation::Purge { upto, .. } => state.tail.purged(upto.position),
+                Operation::Truncate { .. } => state.cache.truncated(),
+                Operation::Purge { upto, .. } => state.cache.purged(upto.position),
                 Operation::SaveMeta { .. }
                 | Operation::NoteMeta { .. }
                 | Operation::CaughtUp { .. } => {}
             }
         }
-        state.tail.evict();
-        let flushed_end = state.tail.flushed_end();
+        state.cache.evict();
+        let flushed_end = state.cache.flushed_end();
         self.flushed_end.store(flushed_end, Ordering::Release);
         flushed_end
     }
 
     /// One past the last entry that the writer has written, regardless of queued truncations.
     pub(super) fn durable_end(&self) -> u64 {
-        self.lock().tail.durable_end()
+        self.lock().cache.durable_end()
     }
 
     /// Stops the log. Returns the queued operations, and refuses all later ones.
@@ -263,10 +263,10 @@ impl SharedQueue {
         let mut state = self.lock();
         state.phase = Phase::Stopped(reason.to_owned());
         state.queued_bytes = 0;
-        let orphans = state.queue.drain(..).collect();
+        let queued = state.queue.drain(..).collect();
         drop(state);
         self.has_space.notify_all();
-        orphans
+        queued
     }
 
     pub(super) fn close(&self) {
@@ -294,16 +294,16 @@ impl SharedQueue {
     }
 
     pub(super) fn bounds(&self) -> Result<(Bounds, Option<u64>), Error> {
-        self.lock_for_read().map(|state| state.tail.bounds())
+        self.lock_for_read().map(|state| state.cache.bounds())
     }
 
     pub(super) fn plan_read(&self, range: Range<u64>, max_bytes: usize) -> Result<ReadPlan, Error> {
         self.lock_for_read()
-            .map(|state| state.tail.plan_read(range, max_bytes))
+            .map(|state| state.cache.plan_read(range, max_bytes))
     }
 
     pub(super) fn generation(&self) -> u64 {
-        self.lock().tail.generation()
+        self.lock().cache.generation()
     }
 
     pub(super) fn meta(&self, key: &str) -> Result<Option<Bytes>, Error> {
@@ -348,16 +348,16 @@ impl State {
         }
         match operation {
             Operation::Append { entries, .. } => {
-                self.tail.check(entries)?;
-                self.tail.append(entries);
+                self.cache.check(entries)?;
+                self.cache.append(entries);
             }
             Operation::SaveMeta { key, value, .. } | Operation::NoteMeta { key, value } => {
                 self.metas.insert((*key).to_owned(), value.clone());
             }
-            Operation::Truncate { end, .. } => return Ok(self.tail.truncate(*end)),
+            Operation::Truncate { end, .. } => return Ok(self.cache.truncate(*end)),
             Operation::Purge { upto, .. } => {
-                self.tail.check_purge(upto.position)?;
-                return Ok(self.tail.purge(upto).unwrap_or_default());
+                self.cache.check_purge(upto.position)?;
+                return Ok(self.cache.purge(upto).unwrap_or_default());
             }
             Operation::CaughtUp { .. } => {}
         }

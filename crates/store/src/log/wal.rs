@@ -27,14 +27,14 @@ use std::path::Path;
 use crate::error::Error;
 use crate::files;
 
-const BLOCK: usize = 32 << 10;
-const HEADER: usize = 7;
+const BLOCK_BYTES: usize = 32 << 10;
+const HEADER_BYTES: usize = 7;
 const MASK: u32 = 0xa282_ead8;
 const WHOLE: u8 = 1;
 const FIRST: u8 = 2;
 const MIDDLE: u8 = 3;
 const LAST: u8 = 4;
-const TYPES: [u8; 6] = [WHOLE, FIRST, MIDDLE, LAST, 9, 130];
+const RECORD_TYPES: [u8; 6] = [WHOLE, FIRST, MIDDLE, LAST, 9, 130];
 
 /// What was certainly on disk when a write began, as numbers of changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -48,13 +48,13 @@ pub(super) struct Watermark {
 
 impl Watermark {
     const BYTES: usize = 17;
-    const NAME: u8 = b's';
+    const TAG: u8 = b's';
     /// RocksDB's prefix for what a write carries in addition to its changes: a tag and the length.
-    const FRAME: [u8; 2] = [3, 17];
+    const PREFIX: [u8; 2] = [3, 17];
 
     /// The bytes that come before a write's changes.
     pub(super) fn to_bytes(self) -> [u8; Self::BYTES] {
-        let mut bytes = [Self::NAME; Self::BYTES];
+        let mut bytes = [Self::TAG; Self::BYTES];
         let numbers = [self.opened.to_be_bytes(), self.flushed.to_be_bytes()].concat();
         for (slot, byte) in bytes.iter_mut().skip(1).zip(numbers) {
             *slot = byte;
@@ -63,8 +63,8 @@ impl Watermark {
     }
 
     fn parse(changes: &[u8]) -> Option<Self> {
-        let rest = changes.strip_prefix(&Self::FRAME)?;
-        let (opened, rest) = rest.strip_prefix(&[Self::NAME])?.split_first_chunk::<8>()?;
+        let rest = changes.strip_prefix(&Self::PREFIX)?;
+        let (opened, rest) = rest.strip_prefix(&[Self::TAG])?.split_first_chunk::<8>()?;
         let (flushed, _) = rest.split_first_chunk::<8>()?;
         Some(Self {
             opened: u64::from_be_bytes(*opened),
@@ -92,14 +92,14 @@ pub(super) fn check_condition(folder: &Path) -> Result<WalCondition, Error> {
     logs.retain(|file| file.extension().is_some_and(|extension| extension == "log"));
     logs.sort_by_key(|file| (file.as_os_str().len(), file.clone()));
     let mut reader = WalReader::default();
-    let mut block = Vec::with_capacity(BLOCK);
+    let mut block = Vec::with_capacity(BLOCK_BYTES);
     for path in logs {
         let read_error = |error| Error::file("read", &path, error);
         let mut file = File::open(&path).map_err(read_error)?;
         reader.begin_file();
         loop {
             block.clear();
-            let length = u64::try_from(BLOCK).unwrap_or(u64::MAX);
+            let length = u64::try_from(BLOCK_BYTES).unwrap_or(u64::MAX);
             let read = file.by_ref().take(length).read_to_end(&mut block);
             if read.map_err(read_error)? == 0 {
                 break;
@@ -138,10 +138,10 @@ impl WalReader {
 
     fn read_block(&mut self, block: &[u8]) {
         let mut rest = block;
-        while rest.len() >= HEADER {
-            let step = if let Some((kind, payload)) = record(rest) {
+        while rest.len() >= HEADER_BYTES {
+            let step = if let Some((kind, payload)) = parse_record(rest) {
                 self.read_record(kind, payload);
-                HEADER.saturating_add(payload.len())
+                HEADER_BYTES.saturating_add(payload.len())
             } else {
                 // The length itself may be wrong, so the next record may begin anywhere.
                 self.unreadable = true;
@@ -155,7 +155,7 @@ impl WalReader {
 
     fn read_record(&mut self, kind: u8, payload: &[u8]) {
         let mut head = match kind {
-            WHOLE | FIRST => Vec::with_capacity(Head::BYTES),
+            WHOLE | FIRST => Vec::with_capacity(WriteHeader::BYTES),
             MIDDLE | LAST => match self.head.take() {
                 Some(head) => head,
                 // The rest of a write whose beginning is missing.
@@ -163,60 +163,60 @@ impl WalReader {
             },
             _ => return,
         };
-        let needed = Head::BYTES.saturating_sub(head.len());
+        let needed = WriteHeader::BYTES.saturating_sub(head.len());
         head.extend(payload.iter().take(needed));
-        let whole = kind == WHOLE || kind == LAST;
-        if whole || head.len() == Head::BYTES {
-            self.check_write(&head, whole);
+        let is_complete = kind == WHOLE || kind == LAST;
+        if is_complete || head.len() == WriteHeader::BYTES {
+            self.check_write(&head, is_complete);
         }
-        self.head = (!whole).then_some(head);
+        self.head = (!is_complete).then_some(head);
     }
 
     /// Compares a write with those before it, as soon as its head is known.
-    fn check_write(&mut self, head: &[u8], whole: bool) {
-        let Some(head) = Head::parse(head) else {
+    fn check_write(&mut self, head: &[u8], is_complete: bool) {
+        let Some(head) = WriteHeader::parse(head) else {
             return;
         };
-        let before = head.first.saturating_sub(1);
+        let prior = head.first.saturating_sub(1);
         let watermark = head.watermark.unwrap_or(Watermark {
             opened: 0,
-            flushed: if head.changes == 0 { 0 } else { before },
+            flushed: if head.changes == 0 { 0 } else { prior },
         });
         let complete_to = match self.complete_to {
             Some(complete_to) => complete_to,
             // If something before the first write is unreadable, at least the change before it is
             // missing.
-            None if self.unreadable => before.saturating_sub(1),
-            None => before,
+            None if self.unreadable => prior.saturating_sub(1),
+            None => prior,
         };
         let complete_to = complete_to.max(watermark.opened);
-        let missing = (complete_to < before).then(|| complete_to.saturating_add(1));
+        let missing = (complete_to < prior).then(|| complete_to.saturating_add(1));
         self.condition = match missing {
             Some(missing) if missing <= watermark.flushed => WalCondition::Lost(missing),
             Some(_) => WalCondition::Torn,
             None if self.unreadable => WalCondition::Torn,
             None => WalCondition::Whole,
         };
-        self.complete_to = Some(if whole && missing.is_none() {
-            before.saturating_add(head.changes.into())
+        self.complete_to = Some(if is_complete && missing.is_none() {
+            prior.saturating_add(head.changes.into())
         } else {
             complete_to
         });
-        if whole {
+        if is_complete {
             self.has_trailing_garbage = false;
         }
     }
 }
 
 /// The beginning of a write.
-struct Head {
+struct WriteHeader {
     first: u64,
     changes: u32,
     watermark: Option<Watermark>,
 }
 
-impl Head {
-    const BYTES: usize = 12 + Watermark::FRAME.len() + Watermark::BYTES;
+impl WriteHeader {
+    const BYTES: usize = 12 + Watermark::PREFIX.len() + Watermark::BYTES;
 
     fn parse(bytes: &[u8]) -> Option<Self> {
         let (first, rest) = bytes.split_first_chunk::<8>()?;
@@ -230,11 +230,11 @@ impl Head {
 }
 
 /// The type and the payload of the record at the start of `bytes`, if its checksum is right.
-fn record(bytes: &[u8]) -> Option<(u8, &[u8])> {
+fn parse_record(bytes: &[u8]) -> Option<(u8, &[u8])> {
     let (check, rest) = bytes.split_first_chunk::<4>()?;
     let (length, covered) = rest.split_first_chunk::<2>()?;
     let kind = *covered.first()?;
-    if !TYPES.contains(&kind) {
+    if !RECORD_TYPES.contains(&kind) {
         return None;
     }
     let end = usize::from(u16::from_le_bytes(*length)).checked_add(1)?;
@@ -260,7 +260,7 @@ mod tests {
         let mut bytes = [&first.to_le_bytes()[..], &1_u32.to_le_bytes()].concat();
         if let Some(flushed) = flushed {
             let watermark = Watermark { opened: 0, flushed };
-            bytes.extend(Watermark::FRAME);
+            bytes.extend(Watermark::PREFIX);
             bytes.extend(watermark.to_bytes());
         }
         bytes.extend([7; 40]);
@@ -275,7 +275,7 @@ mod tests {
         let mut reader = WalReader::default();
         for file in files {
             reader.begin_file();
-            for block in file.chunks(BLOCK) {
+            for block in file.chunks(BLOCK_BYTES) {
                 reader.read_block(block);
             }
         }
@@ -293,7 +293,7 @@ mod tests {
             opened: 5,
             flushed: 1 << 40,
         };
-        let bytes = [&Watermark::FRAME[..], &watermark.to_bytes()].concat();
+        let bytes = [&Watermark::PREFIX[..], &watermark.to_bytes()].concat();
         assert_eq!(Watermark::parse(&bytes), Some(watermark));
         assert_eq!(Watermark::parse(&bytes[..18]), None);
         assert_eq!(Watermark::parse(&[5, 0, 1]), None);

@@ -58,12 +58,12 @@ pub(super) struct Writer {
     marked_at: Instant,
     mark_interval: Duration,
     /// Whether something is durable that the mark does not cover yet.
-    mark_behind: bool,
+    is_mark_stale: bool,
     /// RocksDB's sequence number when the log was opened, and after the last fsync.
     watermark: Watermark,
     purged: Option<Position>,
     observer: Arc<dyn LogObserver>,
-    value: Vec<u8>,
+    scratch: Vec<u8>,
 }
 
 impl Writer {
@@ -83,7 +83,7 @@ impl Writer {
             mark_file,
             marked_at: Instant::now(),
             mark_interval: MARK_INTERVAL,
-            mark_behind: false,
+            is_mark_stale: false,
             watermark: Watermark {
                 opened: mark.sequence,
                 flushed: mark.sequence,
@@ -91,7 +91,7 @@ impl Writer {
             mark,
             purged,
             observer,
-            value: Vec::new(),
+            scratch: Vec::new(),
         }
     }
 
@@ -101,7 +101,7 @@ impl Writer {
             observer: Arc::clone(&self.observer),
         };
         loop {
-            let mark_at = if self.mark_behind {
+            let mark_at = if self.is_mark_stale {
                 self.marked_at.checked_add(self.mark_interval)
             } else {
                 None
@@ -121,7 +121,7 @@ impl Writer {
                     return;
                 }
             }
-            if self.mark_behind
+            if self.is_mark_stale
                 && self.marked_at.elapsed() >= self.mark_interval
                 && let Err(error) = self.raise_mark()
             {
@@ -142,12 +142,12 @@ impl Writer {
         };
         // The group is on disk now, and a crash from here on loses none of it. Callers and
         // observers are told only after this point.
-        let before = self.shared.flushed_end();
+        let old_end = self.shared.flushed_end();
         let flushed_end = self.shared.written(&group);
         for accepted in group {
             accepted.finish(Ok(()));
         }
-        if flushed_end != before {
+        if flushed_end != old_end {
             self.observer.flushed(flushed_end);
         }
         self.observer.group_written(&written);
@@ -160,7 +160,7 @@ impl Writer {
             && self.marked_at.elapsed() >= MARK_INTERVAL
             && self.mark_interval < SLOWEST_MARK_INTERVAL / 2
         {
-            self.mark_behind = true;
+            self.is_mark_stale = true;
             self.raise_mark()?;
         }
         self.lower_mark(group)?;
@@ -174,10 +174,10 @@ impl Writer {
         for AcceptedOperation { operation, removed } in group {
             synced |= !matches!(operation, Operation::NoteMeta { .. });
             match operation {
-                Operation::Append { entries: new, .. } => {
-                    entries = entries.saturating_add(new.len());
-                    for entry in new {
-                        self.disk.add_entry(&mut batch, entry, &mut self.value)?;
+                Operation::Append { entries: added, .. } => {
+                    entries = entries.saturating_add(added.len());
+                    for entry in added {
+                        self.disk.add_entry(&mut batch, entry, &mut self.scratch)?;
                     }
                 }
                 Operation::SaveMeta { key, value, .. } | Operation::NoteMeta { key, value } => {
@@ -224,7 +224,7 @@ impl Writer {
         }
         if synced {
             self.watermark.flushed = self.disk.sequence();
-            self.mark_behind = true;
+            self.is_mark_stale = true;
         }
         if caught_up {
             self.mark.recovery = Recovery::Clean;
@@ -262,13 +262,13 @@ impl Writer {
 
     /// Raises the mark to what is durable.
     fn raise_mark(&mut self) -> Result<(), Error> {
-        if self.mark_behind {
+        if self.is_mark_stale {
             self.mark.position = self.position_before(self.shared.durable_end())?;
             self.mark.sequence = self.watermark.flushed;
             let start = Instant::now();
             self.mark.save(&self.mark_file)?;
             self.mark_interval = mark_interval(start.elapsed());
-            self.mark_behind = false;
+            self.is_mark_stale = false;
             self.marked_at = Instant::now();
         }
         Ok(())
@@ -294,13 +294,13 @@ impl Writer {
     /// report as written what is not. Every operation from here on fails.
     fn stop(&self, error: Error, group: Vec<AcceptedOperation>) {
         let reason = error_chain(&error);
-        let orphans = self.shared.stop(&reason);
+        let queued = self.shared.stop(&reason);
         // The observer is told first, so that a caller whose operation failed finds the stop
         // already reported.
         self.observer.stopped(&reason);
-        let mut first = Some(error);
-        for accepted in group.into_iter().chain(orphans) {
-            let error = first.take().unwrap_or_else(|| Error::Stopped {
+        let mut first_error = Some(error);
+        for accepted in group.into_iter().chain(queued) {
+            let error = first_error.take().unwrap_or_else(|| Error::Stopped {
                 reason: reason.clone(),
             });
             accepted.finish(Err(error));
@@ -318,10 +318,10 @@ impl Drop for PanicGuard {
     fn drop(&mut self) {
         if std::thread::panicking() {
             let reason = "its thread panicked";
-            let orphans = self.shared.stop(reason);
+            let queued = self.shared.stop(reason);
             self.observer.stopped(reason);
-            for orphan in orphans {
-                orphan.finish(Err(Error::Stopped {
+            for operation in queued {
+                operation.finish(Err(Error::Stopped {
                     reason: reason.to_owned(),
                 }));
             }

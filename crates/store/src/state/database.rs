@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use rocksdb::checkpoint::Checkpoint;
 use rocksdb::{ColumnFamily, DB, DBRawIterator, Options, PrefixRange, ReadOptions, WriteBatch};
 
-use super::REBUILD;
+use super::REBUILD_ADVICE;
 use crate::error::Error;
 use crate::files::{self, DurableFile};
 use crate::options::{self, Memory};
@@ -20,10 +20,10 @@ const DEFAULT_TABLE: &str = "default";
 
 /// Marks a state that was checked and found consistent. A snapshot never brings this file, because
 /// it has only RocksDB's own files.
-const VETTED: &str = ".vetted";
+const VETTED_FILE: &str = ".vetted";
 
 /// Records what was erased from every file of this state. A snapshot never brings this file either.
-const ERASED: &str = ".erased";
+const ERASED_FILE: &str = ".erased";
 
 /// The first capacity of a batch: the rows of some reports. A larger batch grows.
 const BATCH_BYTES: usize = 64 << 10;
@@ -76,12 +76,12 @@ impl StateDb {
         create: bool,
     ) -> Result<Self, Error> {
         let options = options::state(memory, create);
-        let failed = |error| failed_to_open(path, error);
+        let to_error = |error| open_error(path, error);
         if path.join("CURRENT").exists() {
             refuse_unknown_tables(path, tables, &options)?;
         }
         let families = tables.iter().map(|table| (*table, options.clone()));
-        let database = DB::open_cf_with_opts(&options, path, families).map_err(failed)?;
+        let database = DB::open_cf_with_opts(&options, path, families).map_err(to_error)?;
         Ok(Self::new(database, path, tables))
     }
 
@@ -95,7 +95,7 @@ impl StateDb {
         refuse_unknown_tables(path, tables, &options)?;
         let families = tables.iter().map(|table| (*table, options.clone()));
         let database = DB::open_cf_with_opts_for_read_only(&options, path, families, false)
-            .map_err(|error| failed_to_open(path, error))?;
+            .map_err(|error| open_error(path, error))?;
         Ok(Self::new(database, path, tables))
     }
 
@@ -114,7 +114,7 @@ impl StateDb {
     /// The row of `key` in `table`.
     pub fn get(&self, table: &str, key: &[u8]) -> Result<Option<Vec<u8>>, Error> {
         let row = self.database.get_cf(self.family(table)?, key);
-        row.map_err(|error| self.failed("read", error))
+        row.map_err(|error| self.error_for("read", error))
     }
 
     /// Visits every row of `table` whose key begins with `prefix`, in the order of the keys, until
@@ -141,14 +141,14 @@ impl StateDb {
         }
         self.database
             .write(changes)
-            .map_err(|error| self.failed("write", error))
+            .map_err(|error| self.error_for("write", error))
     }
 
     /// Makes every batch written so far survive a power cut.
     pub fn sync_wal(&self) -> Result<(), Error> {
         self.database
             .flush_wal(true)
-            .map_err(|error| self.failed("fsync", error))
+            .map_err(|error| self.error_for("fsync", error))
     }
 
     /// The state as it is now, for reading while batches go on.
@@ -175,35 +175,35 @@ impl StateDb {
 
     /// Whether this state was marked as checked since it came into this directory.
     pub fn is_vetted(&self) -> bool {
-        self.path().join(VETTED).exists()
+        self.path().join(VETTED_FILE).exists()
     }
 
     /// Marks this state as checked and consistent, for every later start.
     pub fn set_vetted(&self) -> Result<(), Error> {
-        files::write_durably(&self.path().join(VETTED), &[])
+        files::write_durably(&self.path().join(VETTED_FILE), &[])
     }
 
     /// Rewrites all files of this state, so that they contain its current rows and nothing that was
     /// deleted. Returns false if something still reads old rows; the caller can try again.
     pub fn rewrite(&self) -> Result<bool, Error> {
         // A rewrite needs a new row. It goes into the table that always exists, and has no meaning.
-        let written = self.database.put(ERASED, []);
-        written.map_err(|error| self.failed("write", error))?;
+        let written = self.database.put(ERASED_FILE, []);
+        written.map_err(|error| self.error_for("write", error))?;
         let names = self.tables.iter().copied().chain([DEFAULT_TABLE]);
         let tables: Vec<_> = names
             .filter_map(|name| self.database.cf_handle(name))
             .collect();
-        rewrite(&self.database, self.path(), &tables, REBUILD)
+        rewrite(&self.database, self.path(), &tables, REBUILD_ADVICE)
     }
 
     /// The last value given to [`StateDb::set_erased`] for this state.
     pub fn erased(&self) -> Result<Option<Vec<u8>>, Error> {
-        DurableFile::new(self.path().join(ERASED)).read()
+        DurableFile::new(self.path().join(ERASED_FILE)).read()
     }
 
     /// Records, for every later start, what was erased from the files of this state.
     pub fn set_erased(&self, what: &[u8]) -> Result<(), Error> {
-        files::write_durably(&self.path().join(ERASED), what)
+        files::write_durably(&self.path().join(ERASED_FILE), what)
     }
 
     /// Reads every row once, so that damage by the disk is found before anything depends on it.
@@ -233,7 +233,7 @@ impl StateDb {
     pub(super) fn checkpoint(&self, path: &Path) -> Result<Vec<CheckpointFile>, Error> {
         Checkpoint::new(&self.database)
             .and_then(|checkpoint| checkpoint.create_checkpoint(path))
-            .map_err(|error| self.failed("checkpoint", error))?;
+            .map_err(|error| self.error_for("checkpoint", error))?;
         let mut listed = Vec::new();
         for file in files::list(path)? {
             let bytes = fs::metadata(&file)
@@ -269,7 +269,7 @@ impl StateDb {
         // An iterator ends in the same way after an error. Only its status shows the difference.
         iterator
             .status()
-            .map_err(|error| self.failed("read", error))
+            .map_err(|error| self.error_for("read", error))
     }
 
     fn family(&self, table: &str) -> Result<&ColumnFamily, Error> {
@@ -278,13 +278,13 @@ impl StateDb {
             .ok_or_else(|| Error::misuse(format!("the state has no table `{table}`")))
     }
 
-    fn failed(&self, verb: &str, error: rocksdb::Error) -> Error {
-        Error::database(&format!("{verb} state"), self.path(), REBUILD, error)
+    fn error_for(&self, verb: &str, error: rocksdb::Error) -> Error {
+        Error::database(&format!("{verb} state"), self.path(), REBUILD_ADVICE, error)
     }
 }
 
-fn failed_to_open(path: &Path, error: rocksdb::Error) -> Error {
-    Error::database("open state", path, REBUILD, error)
+fn open_error(path: &Path, error: rocksdb::Error) -> Error {
+    Error::database("open state", path, REBUILD_ADVICE, error)
 }
 
 fn refuse_unknown_tables(
@@ -292,8 +292,8 @@ fn refuse_unknown_tables(
     tables: &[&'static str],
     options: &Options,
 ) -> Result<(), Error> {
-    let found = DB::list_cf(options, path).map_err(|error| failed_to_open(path, error))?;
-    let unknown = found
+    let stored_tables = DB::list_cf(options, path).map_err(|error| open_error(path, error))?;
+    let unknown = stored_tables
         .iter()
         .find(|name| *name != DEFAULT_TABLE && !tables.contains(&name.as_str()));
     match unknown {
@@ -317,7 +317,7 @@ impl StateSnapshot<'_> {
     /// The row of `key` in `table` at that moment.
     pub fn get(&self, table: &str, key: &[u8]) -> Result<Option<Vec<u8>>, Error> {
         let row = self.snapshot.get_cf(self.state.family(table)?, key);
-        row.map_err(|error| self.state.failed("read", error))
+        row.map_err(|error| self.state.error_for("read", error))
     }
 
     /// Like [`StateDb::scan`], at that moment.

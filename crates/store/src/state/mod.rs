@@ -26,7 +26,7 @@ pub use database::{Change, CheckpointFile, StateDb, StateSnapshot, Visit};
 
 const HEADER: &str = "tally/current-state/v1";
 /// How the name of a folder for a snapshot that is being received begins and ends.
-const INCOMING: (&str, &str) = ("incoming.", "tmp");
+const INCOMING_AFFIXES: (&str, &str) = ("incoming.", "tmp");
 
 /// The states of one node: the current one, and those that are being received.
 #[derive(Debug)]
@@ -63,12 +63,12 @@ impl StateStore {
                             path.display(),
                             pointer.path().display()
                         ),
-                        REBUILD,
+                        REBUILD_ADVICE,
                     ));
                 }
                 generation
             }
-            None => make_first(&folder, &pointer, tables, &memory)?,
+            None => create_first(&folder, &pointer, tables, &memory)?,
         };
         let path = generation_path(&folder, generation);
         let database = StateDb::open(&path, tables, &memory, false)?;
@@ -105,7 +105,7 @@ impl StateStore {
     /// transfer may still be on their way into the state. The caller removes the folder in the end; after a crash, the
     /// next start does.
     pub fn receive(&self) -> Result<PathBuf, Error> {
-        let (prefix, suffix) = INCOMING;
+        let (prefix, suffix) = INCOMING_AFFIXES;
         let number = self.received.fetch_add(1, Ordering::Relaxed);
         let incoming = self.folder.join(format!("{prefix}{number}.{suffix}"));
         files::remove_tree(&incoming)?;
@@ -147,7 +147,7 @@ impl StateStore {
     }
 }
 
-const REBUILD: &str =
+const REBUILD_ADVICE: &str =
     "stop the node, move the data directory away and bring the node back as a new member";
 
 impl DataDir {
@@ -194,7 +194,7 @@ impl DataDir {
 }
 
 /// Makes generation 1, empty. A crash leaves no pointer, and the next start begins again.
-fn make_first(
+fn create_first(
     folder: &Path,
     pointer: &DurableFile,
     tables: &[&'static str],
@@ -211,7 +211,7 @@ fn make_first(
                     pointer.path().display(),
                     entry.display()
                 ),
-                REBUILD,
+                REBUILD_ADVICE,
             ));
         }
     }
@@ -232,7 +232,7 @@ fn remove_all_but(folder: &Path, current: &Path) -> Result<(), Error> {
 }
 
 fn is_incoming(path: &Path) -> bool {
-    let (prefix, suffix) = INCOMING;
+    let (prefix, suffix) = INCOMING_AFFIXES;
     let name = path.file_name().and_then(|name| name.to_str());
     name.is_some_and(|name| name.starts_with(prefix) && name.ends_with(suffix))
 }

@@ -20,17 +20,17 @@ impl Checkpoints {
 
     /// The size of the first checkpoint that was cosigned at `time` or later.
     pub(crate) fn first_since(&self, time: UnixSeconds) -> Option<TreeSize> {
-        let (mut from, mut to) = (0, self.newest_size().get());
-        while from < to {
-            let middle = from.midpoint(to);
+        let (mut low, mut high) = (0, self.newest_size().get());
+        while low < high {
+            let middle = low.midpoint(high);
             let cosigned = self.time_of(LeafIndex::new(middle));
             if cosigned.is_some_and(|cosigned| cosigned < time) {
-                from = middle.saturating_add(1);
+                low = middle.saturating_add(1);
             } else {
-                to = middle;
+                high = middle;
             }
         }
-        let first = self.covering(LeafIndex::new(from)).ok()??;
+        let first = self.covering(LeafIndex::new(low)).ok()??;
         Some(first.checkpoint().size)
     }
 }

@@ -37,19 +37,19 @@ pub(super) fn activation_checkpoint<T: Tables>(
     let Some(previous) = previous.filter(is_own_log) else {
         return Ok(None);
     };
-    let applied = view.tree_size()?;
-    let found = search(core, &previous, leaf, applied).unwrap_or_else(|error| {
+    let applied_size = view.tree_size()?;
+    let checkpoint = search(core, &previous, leaf, applied_size).unwrap_or_else(|error| {
         tracing::error!(%error, "the published checkpoints cannot be read");
         None
     });
-    Ok(found)
+    Ok(checkpoint)
 }
 
 fn search(
     core: &Core,
     previous: &Manifest,
     leaf: LeafIndex,
-    applied: TreeSize,
+    applied_size: TreeSize,
 ) -> io::Result<Option<SignedCheckpoint>> {
     let policy = Policy::receipt_for(previous);
     let has_quorum = |signed: &SignedCheckpoint| policy.satisfied(signed);
@@ -59,7 +59,7 @@ fn search(
             return Ok(None);
         };
         let size = signed.checkpoint().size;
-        if size > applied {
+        if size > applied_size {
             return Ok(None);
         }
         if has_quorum(&signed) {
@@ -67,7 +67,7 @@ fn search(
         }
         next = LeafIndex::new(size.get());
     }
-    let mut max_size = applied;
+    let mut max_size = applied_size;
     for _ in 0..SEARCH_BACKWARD {
         let Some(signed) = core.disk.checkpoints.newest_within(max_size)? else {
             return Ok(None);
@@ -87,11 +87,11 @@ fn search(
 /// Keeps the checkpoints with which a bundle proves that its versions are active. A node that joins later did not
 /// receive them when they were published. With them it can issue the same proofs when the other nodes are unreachable.
 pub(crate) async fn import_checkpoints(core: &Arc<Core>, bundle: &Bundle, election: &Election) {
-    let in_force = |bundled: &&BundledManifest| {
+    let is_in_force = |bundled: &&BundledManifest| {
         let version = election.version_of(&bundled.note.text_hash());
         version.is_some_and(|version| version.leaf().is_some())
     };
-    let receipts = bundle.manifests.iter().filter(in_force);
+    let receipts = bundle.manifests.iter().filter(is_in_force);
     let receipts = receipts.filter_map(|bundled| bundled.receipt.as_deref());
     for receipt in receipts.filter_map(|bytes| UnverifiedReceipt::parse(bytes).ok()) {
         let signed = receipt.checkpoint().clone();

@@ -13,7 +13,7 @@ use receipt::Leaf;
 use receipt::leaf::Scope;
 
 use super::warnings::{Warnings, warning};
-use super::{certified_totals, count, name_of};
+use super::{certified_totals, count, scope_name};
 
 /// How many precincts a warning names.
 const MAX_NAMED: usize = 10;
@@ -53,7 +53,7 @@ impl<T: Tables> Warnings<'_, T> {
     }
 
     fn check_certified_figures(&mut self) -> Result<(), Fault> {
-        let (mut doubtful, mut messages) = (BTreeSet::new(), Vec::new());
+        let (mut doubtful_units, mut messages) = (BTreeSet::new(), Vec::new());
         for summary in Summary::of_contests(&self.view(), Shown::Everything)? {
             let ranking = summary.ranking();
             let units = ranking.iter().flat_map(Ranking::being_checked);
@@ -61,17 +61,17 @@ impl<T: Tables> Warnings<'_, T> {
             if !names.is_empty() {
                 let contest = summary.rules().contest();
                 let suffix = contest.map(|it| format!(" of `{}`", it.name));
-                let (suffix, listed) = (suffix.unwrap_or_default(), listed(&names, "and"));
+                let (suffix, list) = (suffix.unwrap_or_default(), listed(&names, "and"));
                 messages.push(format!(
-                    "the statement will name no leader{suffix}, because the figures of {listed} cannot be right"
+                    "the statement will name no leader{suffix}, because the figures of {list} cannot be right"
                 ));
             }
-            doubtful.extend(names);
+            doubtful_units.extend(names);
         }
-        if !doubtful.is_empty() {
+        if !doubtful_units.is_empty() {
             self.add_names(
                 Code::NoLeader,
-                Vec::from_iter(doubtful),
+                Vec::from_iter(doubtful_units),
                 messages.join("; "),
             );
         }
@@ -151,7 +151,7 @@ impl<T: Tables> Warnings<'_, T> {
         let disputes = self.view().counts()?.disputed;
         let [calls, photographs] =
             [ItemKind::Call, ItemKind::Photo].map(|kind| count_open(&|it| it.kind == kind));
-        for (code, number, what) in [
+        for (code, number, label) in [
             (
                 Code::DecisionsWaiting,
                 decisions,
@@ -169,7 +169,7 @@ impl<T: Tables> Warnings<'_, T> {
                 "photographs that are not typed yet",
             ),
         ] {
-            self.add_count(code, number, format!("{what}: {number}"));
+            self.add_count(code, number, format!("{label}: {number}"));
         }
         Ok(())
     }
@@ -177,12 +177,12 @@ impl<T: Tables> Warnings<'_, T> {
     /// The names of the precincts whose chairs have sent other figures than those that count.
     fn units_with_rivals(&self) -> Result<Vec<String>, Fault> {
         let (view, roster) = (self.view(), self.view().shared_roster()?);
-        let open = view.open_questions()?.into_iter();
-        let differing = open.filter(|it| it.held_for.contains(&FindingCode::RivalDiffers));
+        let questions = view.open_questions()?.into_iter();
+        let differing = questions.filter(|it| it.held_for.contains(&FindingCode::RivalDiffers));
         let units = differing
             .map(|it| it.unit.id)
             .chain(view.uncounted_units()?);
-        let names = units.map(|id| name_of(roster.as_deref(), &Scope::Unit(id)));
+        let names = units.map(|id| scope_name(roster.as_deref(), &Scope::Unit(id)));
         Ok(names.collect())
     }
 

@@ -30,9 +30,9 @@ pub(super) fn compare<B: Tables, A: Tables>(
         return Ok(());
     };
     let unit = &recorded.unit;
-    let all = summaries(Shown::Everything, before, after)?;
-    effect.totals = totals(&rules, [&old, &new], &all);
-    let [old, new] = all;
+    let summary_pair = summaries(Shown::Everything, before, after)?;
+    effect.totals = changed_totals(&rules, [&old, &new], &summary_pair);
+    let [old, new] = summary_pair;
     let county = roster
         .counties()
         .find(|it| it.id.as_str() == unit.kind.area());
@@ -41,13 +41,13 @@ pub(super) fn compare<B: Tables, A: Tables>(
         if contest.is_some_and(|it| rules.of_unit(unit).part(it.id).is_none()) {
             continue;
         }
-        let whole = lead(&rules, "", [old, new], Summary::ranking);
+        let statewide = lead_effect(&rules, "", [old, new], Summary::ranking);
         let in_county = county.map(|county| {
-            lead(&rules, &county.name, [old, new], |it| {
+            lead_effect(&rules, &county.name, [old, new], |it| {
                 it.of_county(&county.id)
             })
         });
-        let leads = [whole].into_iter().chain(in_county);
+        let leads = [statewide].into_iter().chain(in_county);
         effect
             .leads
             .extend(leads.filter(|it| it.before != it.after));
@@ -82,7 +82,7 @@ pub(super) fn list_contests<B: Tables, A: Tables>(
                 ..TotalEffect::default()
             });
         }
-        let lead = lead(&rules, "", [old, new], Summary::ranking);
+        let lead = lead_effect(&rules, "", [old, new], Summary::ranking);
         if !(lead.before.is_empty() && lead.after.is_empty()) {
             effect.leads.push(lead);
         }
@@ -102,7 +102,7 @@ fn summaries<B: Tables, A: Tables>(
 }
 
 /// The seats in one area, before and after. If some of several seats change, it names only those.
-fn lead(
+fn lead_effect(
     rules: &Rules,
     area: &str,
     summaries: [&Summary; 2],
@@ -116,7 +116,7 @@ fn lead(
                 .map(move |line| (line, seat_suffix(it, line)))
         });
         seated
-            .map(|(line, seat_suffix)| full_name(rules, summary, line) + seat_suffix)
+            .map(|(line, suffix)| full_name(rules, summary, line) + suffix)
             .collect()
     });
     let has_seats = summaries.iter().any(|it| it.rules().method().seats() > 1);
@@ -149,13 +149,13 @@ fn full_name(rules: &Rules, contest: &Summary, line: &Line) -> String {
 }
 
 /// The groups whose total or whose national delegates change.
-fn totals(
+fn changed_totals(
     rules: &Rules,
     [old, new]: [&Results; 2],
     [before, after]: &[Vec<Summary>; 2],
 ) -> Vec<TotalEffect> {
     let decimals = rules.award().map_or(0, |_| DECIMALS);
-    let [old, new] = [(old, national(before)), (new, national(after))];
+    let [old, new] = [(old, delegates_of(before)), (new, delegates_of(after))];
     let changed = rules.groups().iter().filter_map(|group| {
         let [(before, national_before), (after, national_after)] =
             [&old, &new].map(|(results, national)| {
@@ -179,15 +179,19 @@ fn totals(
 }
 
 /// The national delegates by the ids that groups have in reports.
-fn national(contests: &[Summary]) -> BTreeMap<GroupId, u64> {
+fn delegates_of(contests: &[Summary]) -> BTreeMap<GroupId, u64> {
     let mut all = BTreeMap::new();
     for summary in contests {
-        let part = summary.rules();
-        if let Some(national) = summary.results().and_then(|it| caucus::national(part, it)) {
+        let contest = summary.rules();
+        if let Some(national) = summary
+            .results()
+            .and_then(|it| caucus::national(contest, it))
+        {
             all.extend(
-                part.groups()
+                contest
+                    .groups()
                     .iter()
-                    .map(|it| (part.whole_group(&it.id), national.of(&it.id).get())),
+                    .map(|it| (contest.whole_group(&it.id), national.of(&it.id).get())),
             );
         }
     }

@@ -10,7 +10,7 @@ use proto::warning::Code;
 use receipt::Leaf;
 use receipt::leaf::{Amendment, CertifiedTotals, Decision, Gate, Role, Scope};
 
-use super::{NodeFacts, PreviewDetails, certified_totals, name_of, release_decision};
+use super::{NodeFacts, PreviewDetails, certified_totals, release_decision, scope_name};
 use crate::figures::{early, trace};
 
 /// Most acts need two signers of one role.
@@ -98,10 +98,10 @@ impl<T: Tables> Warnings<'_, T> {
 
     fn check_obstacles(&mut self, refusal: Option<&Refusal>) -> Result<(), Fault> {
         let view = View::new(self.tables);
-        let is_judged = view.has_safeguards()? || view.named_by(self.leaf)?.is_some();
+        let checks_overtaking = view.has_safeguards()? || view.named_by(self.leaf)?.is_some();
         if refusal == Some(&Refusal::Embargoed) {
             self.add(Code::Embargoed, Refusal::Embargoed.to_string());
-        } else if is_judged && let Some(later) = self.overtaking_leaf()? {
+        } else if checks_overtaking && let Some(later) = self.overtaking_leaf()? {
             self.warnings
                 .push(self.later_leaf_warning(Code::Overtaken, later)?);
         } else if self.effect.totals_outdated {
@@ -149,8 +149,8 @@ impl<T: Tables> Warnings<'_, T> {
         let later = Leaf::parse_entry(&entry).ok().map(|(leaf, _)| leaf);
         let unit = later.as_ref().and_then(Leaf::unit).cloned();
         let roster = view.shared_roster()?;
-        let names = Vec::from_iter(unit.map(|id| name_of(roster.as_deref(), &Scope::Unit(id))));
-        let what = match (&later, names.first()) {
+        let names = Vec::from_iter(unit.map(|id| scope_name(roster.as_deref(), &Scope::Unit(id))));
+        let event = match (&later, names.first()) {
             (_, Some(name)) => format!("{name} got a new record"),
             (Some(Leaf::Publish(_)), _) => "these results were published".to_owned(),
             (Some(Leaf::Close(_)), _) => "the results were certified".to_owned(),
@@ -162,7 +162,7 @@ impl<T: Tables> Warnings<'_, T> {
         Ok(Warning {
             names,
             time: time.map_or(0, note::UnixSeconds::get),
-            ..warning(code, format!("{what} after this act was made"))
+            ..warning(code, format!("{event} after this act was made"))
         })
     }
 
@@ -241,8 +241,8 @@ impl<T: Tables> Warnings<'_, T> {
                 "that record has the figures that count already, so taking it settles no finding";
             self.add(Code::TakesSameFigures, text);
         }
-        let whole = effect.leads.iter().filter(|lead| lead.area.is_empty());
-        for lead in whole.filter(|_| self.leaf.unit().is_some()) {
+        let statewide = effect.leads.iter().filter(|lead| lead.area.is_empty());
+        for lead in statewide.filter(|_| self.leaf.unit().is_some()) {
             let [old, new] = [&lead.before, &lead.after].map(|names| match names.as_slice() {
                 [] => "no candidate".to_owned(),
                 names => listed(names, "and"),
@@ -277,25 +277,25 @@ impl<T: Tables> Warnings<'_, T> {
 
     fn check_keys(&mut self) {
         let (before, after) = (self.before, self.after);
-        let keys = |night: &NightState, role: Role| night.keys.get(role.as_str()).copied();
+        let key_count = |night: &NightState, role: Role| night.keys.get(role.as_str()).copied();
         for role in PAIRED_ROLES {
-            if keys(after, role) < keys(before, role).min(Some(2)) {
+            if key_count(after, role) < key_count(before, role).min(Some(2)) {
                 let text =
                     format!("fewer than two {role}s' keys will be left, and their acts need two");
                 self.add_names(Code::FewKeys, vec![role.to_string()], text);
             }
         }
-        let readers = [before, after].map(|night| keys(night, Role::Reader));
+        let readers = [before, after].map(|night| key_count(night, Role::Reader));
         if after.embargoed && matches!(readers, [Some(1..), Some(0)]) {
             let text = "no reader will be left, and the backup service needs one under the embargo";
             self.add(Code::NoReader, text);
         }
-        let others = &self.effect.other_keys;
-        if !others.is_empty() {
-            let ids = others.join(", ");
+        let key_ids = &self.effect.other_keys;
+        if !key_ids.is_empty() {
+            let ids = key_ids.join(", ");
             let text =
                 format!("the same place has the key {ids}, which stays valid beside the new one");
-            self.add_names(Code::OtherKeyStays, others.clone(), text);
+            self.add_names(Code::OtherKeyStays, key_ids.clone(), text);
         }
     }
 

@@ -19,10 +19,10 @@ pub(super) async fn record(
     answer: &Answer,
     caller: Option<PersonNumber>,
 ) {
-    let Some(event) = event(&command, answer) else {
+    let Some(event) = event_of(&command, answer) else {
         return;
     };
-    let card = work::read(core, move |work| card(work, &command)).await;
+    let card = work::read(core, move |work| card_number(work, &command)).await;
     let reason = match answer {
         Answer::Refused(refusal) => Some(refusal.code()),
         Answer::Done { .. } => None,
@@ -46,18 +46,18 @@ pub(super) fn write(
     supervisor: Option<PersonNumber>,
 ) {
     let [card, supervisor] = [card, supervisor].map(|number| number.map(|it| it.0));
-    let what = match event {
+    let message = match event {
         DeskAccess::SignedIn => "a person signed in at headquarters",
         DeskAccess::Refused => "a sign-in at headquarters was refused",
         DeskAccess::Admitted => "a person without a card was admitted at headquarters",
         DeskAccess::Unlocked => "a card of headquarters was unlocked",
         DeskAccess::Dismissed => "a card of headquarters was taken out of use",
     };
-    tracing::info!(card, reason, supervisor, "{what}");
+    tracing::info!(card, reason, supervisor, "{message}");
     core.metrics.desk_access.increment(event);
 }
 
-fn event(command: &Command, answer: &Answer) -> Option<DeskAccess> {
+fn event_of(command: &Command, answer: &Answer) -> Option<DeskAccess> {
     let signs_in = matches!(
         command,
         Command::SignIn { .. }
@@ -76,7 +76,7 @@ fn event(command: &Command, answer: &Answer) -> Option<DeskAccess> {
 }
 
 /// The card that a command is about.
-fn card<T: Tables>(
+fn card_number<T: Tables>(
     work: &Headquarters<'_, T>,
     command: &Command,
 ) -> Result<Option<PersonNumber>, Fault> {
@@ -88,7 +88,7 @@ fn card<T: Tables>(
         return Ok(Some(*person));
     }
     match (NewSession::of(command), command.session_act()) {
-        (Some(new), _) => match &new.with {
+        (Some(session), _) => match &session.with {
             SignInWith::Card { key, .. } => holder(Some(key), &SecretHash::of_card("")),
             SignInWith::SecurityKey { person } => Ok(Some(*person)),
         },

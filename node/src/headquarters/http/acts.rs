@@ -82,9 +82,9 @@ pub(crate) async fn act(
     let caller_kind = if matches!(request, DeskRequest::Staff { .. }) {
         CallerKind::Registrar
     } else {
-        CallerKind::AnybodyElse
+        CallerKind::Insider
     };
-    let (mut command, session) = command(&core, &challenges, request, session(&headers)).await?;
+    let (mut command, session) = to_command(&core, &challenges, request, session(&headers)).await?;
     let caller = Caller::from_extensions(&extensions);
     if let Command::Knock { source, .. } = &mut command {
         // The state limits how many waiting desks one source can have.
@@ -183,7 +183,7 @@ async fn security_keys(
 }
 
 /// The command for the log, with hashes instead of secrets, and the session that it starts or continues.
-async fn command(
+async fn to_command(
     core: &Arc<Core>,
     challenges: &Challenges,
     request: DeskRequest,
@@ -225,8 +225,8 @@ async fn command(
             };
             (command, Some(hash))
         }
-        DeskRequest::AddKey(added) => {
-            let credential = credential(challenges, &added)?;
+        DeskRequest::AddKey(new_key) => {
+            let credential = credential(challenges, &new_key)?;
             session_command(session, Act::AddSecurityKey { credential })?
         }
         // Security keys can only be added with [`DeskRequest::AddKey`], because a node must check them first.
@@ -282,10 +282,10 @@ fn vouched_command(
 }
 
 /// A newly added security key, in the form in which it is stored for its owner.
-fn credential(challenges: &Challenges, added: &AddedKey) -> Result<String, Problem> {
-    let added = challenges.added(added, Instant::now());
-    let added = serde_json::to_string(&added.ok_or_else(touch_error)?);
-    Ok(added.unwrap_or_default())
+fn credential(challenges: &Challenges, new_key: &AddedKey) -> Result<String, Problem> {
+    let new_key = challenges.accept_key(new_key, Instant::now());
+    let new_key = serde_json::to_string(&new_key.ok_or_else(touch_error)?);
+    Ok(new_key.unwrap_or_default())
 }
 
 fn touch_error() -> Problem {

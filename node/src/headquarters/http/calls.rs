@@ -31,14 +31,14 @@ pub(crate) async fn call(
     let Some(signed_request) = signed_request(&headers) else {
         return Ok(answer::json(&CallStatus::default()));
     };
-    let own_unit = id.clone();
+    let path_unit = id.clone();
     let read = core.read_tables(ReadFor::Chair, move |core, tables| {
         let work = Headquarters::new(tables, core.now().get());
-        let signed_for = work.verify_call_question(&signed_request)?;
-        if !signed_for.is_ok_and(|signed_for| signed_for == own_unit.as_str()) {
+        let signer_unit = work.verify_call_question(&signed_request)?;
+        if !signer_unit.is_ok_and(|signer_unit| signer_unit == path_unit.as_str()) {
             return Ok((false, None));
         }
-        Ok((true, View::new(tables).entered_report(&own_unit)?))
+        Ok((true, View::new(tables).entered_report(&path_unit)?))
     });
     let (is_chair, entered) = read.await?;
     core.admission

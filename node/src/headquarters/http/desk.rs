@@ -34,7 +34,7 @@ pub(crate) async fn desk(
 ) -> Result<Response, Problem> {
     let session = session(&headers);
     let caller_kind = match networks::check(&core.desks, &extensions) {
-        Ok(()) => CallerKind::AnybodyElse,
+        Ok(()) => CallerKind::Insider,
         // Registrars sign lists from any network, and need the nodes' time for it.
         Err(_outside) if session.is_none() => CallerKind::Outsider,
         Err(outside) => return Err(outside.into()),
@@ -49,7 +49,7 @@ pub(crate) async fn desk(
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum CallerKind {
     Registrar,
-    AnybodyElse,
+    Insider,
     /// A caller outside the networks of headquarters. It does not see the waiting work.
     Outsider,
 }
@@ -61,7 +61,7 @@ pub(super) async fn desk_response(
     caller_kind: CallerKind,
     new_item: Option<ItemId>,
 ) -> Result<Response, Problem> {
-    let queues_state = waiting.waiting_work(core).await?;
+    let waiting_work = waiting.waiting_work(core).await?;
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
         let work = Headquarters::new(tables, core.now().get());
         let view = View::new(tables);
@@ -77,8 +77,8 @@ pub(super) async fn desk_response(
             embargoed: view.is_embargoed()?,
             time: Some(work.time()?),
             proofs: view.follows(RuleChange::ProvenActs)?,
-            queues: queues_state.queues.clone(),
-            mailbox_silent_seconds: queues_state.mailbox_silent,
+            queues: waiting_work.queues.clone(),
+            mailbox_silent_seconds: waiting_work.mailbox_silent,
             made: new_item,
             forgotten: erase::last_erasure(core, &work)?,
             still_open: work.still_open()?,
@@ -90,7 +90,7 @@ pub(super) async fn desk_response(
                 desk.cards = Some(work.card_holders()?);
             }
             CallerKind::Outsider => desk.queues.clear(),
-            CallerKind::AnybodyElse => {}
+            CallerKind::Insider => {}
         }
         if let Some((person, session)) = signed_in {
             if work.key_status(&desk.election, person.number)? != KeyStatus::Revoked {
@@ -126,15 +126,15 @@ fn pending_offers<T: Tables>(
     view: &View<'_, T>,
     work: &Headquarters<'_, T>,
 ) -> Result<Vec<Offer>, Fault> {
-    let mut in_force = view.keys_of(KeyRole::Operator)?;
-    in_force.extend(view.keys_of(KeyRole::Reviewer)?);
-    in_force.extend(view.keys_of(KeyRole::Publisher)?);
+    let mut active_keys = view.keys_of(KeyRole::Operator)?;
+    active_keys.extend(view.keys_of(KeyRole::Reviewer)?);
+    active_keys.extend(view.keys_of(KeyRole::Publisher)?);
     let mut offers = Vec::new();
     let people = work.people()?.into_iter();
     for person in people.filter(|person| !person.dismissed) {
         let admission = work.decision(person.admission)?;
         let waiting = person.keys.into_iter();
-        let waiting = waiting.filter(|vkey| !in_force.contains(vkey));
+        let waiting = waiting.filter(|vkey| !active_keys.contains(vkey));
         offers.extend(waiting.map(|vkey| Offer {
             number: person.number,
             name: person.name.clone(),

@@ -29,12 +29,12 @@ pub(crate) struct UploadProgress {
 
 /// `POST /v1/images/{image}/from/{at}`: the body is the part that begins at this offset. A part with another offset
 /// than expected changes nothing, so clients can send an empty part to read the progress.
-pub(crate) async fn part(
+pub(crate) async fn upload_part(
     State(core): State<Arc<Core>>,
     Path((image, offset)): Path<(String, u64)>,
     body: Bytes,
 ) -> Result<Response, Problem> {
-    let received = match append_part(&core, image_hash(&image)?, offset, body).await? {
+    let progress = match append_part(&core, image_hash(&image)?, offset, body).await? {
         UploadState::Part(bytes) => UploadProgress {
             bytes,
             stored: false,
@@ -50,7 +50,7 @@ pub(crate) async fn part(
             ));
         }
     };
-    Ok(answer::json(&received))
+    Ok(answer::json(&progress))
 }
 
 /// `GET /v1/images/{image}`: for signed-in people and registrars only, because a photograph may show names.
@@ -68,13 +68,13 @@ pub(crate) async fn image(
     let bytes = find(&core, hash).await?;
     let bytes = bytes.ok_or_else(|| Problem::not_found("no node has this image yet"))?;
     // The media type is generic, so that browsers show the image only when a page draws it, and never run its content.
-    let headers_out = [
+    let response_headers = [
         (header::CONTENT_TYPE, "application/octet-stream"),
         // Several people may share a tablet, so it must not keep a copy.
         (header::CACHE_CONTROL, "no-store"),
         (header::CONTENT_DISPOSITION, "attachment"),
     ];
-    Ok((headers_out, bytes).into_response())
+    Ok((response_headers, bytes).into_response())
 }
 
 /// Refuses callers who are not signed in at headquarters.

@@ -94,7 +94,7 @@ impl Decision {
         Ok(Self {
             release,
             scope,
-            with_named: flag(query, "named")?,
+            with_named: parse_flag(query, "named")?,
         })
     }
 
@@ -108,7 +108,7 @@ impl Decision {
     }
 }
 
-fn flag(query: &BTreeMap<String, String>, name: &str) -> Result<bool, Problem> {
+fn parse_flag(query: &BTreeMap<String, String>, name: &str) -> Result<bool, Problem> {
     let flag = query.get(name).map_or(Ok(false), |value| value.parse());
     flag.map_err(|_| Problem::invalid(format!("`{name}` is true or false")))
 }
@@ -120,8 +120,8 @@ pub(crate) async fn effect(
 ) -> Result<Response, Problem> {
     let request = GetEffectRequest {
         text: query.get("text").cloned().unwrap_or_default(),
-        with_named: flag(&query, "named")?,
-        is_new: flag(&query, "new")?,
+        with_named: parse_flag(&query, "named")?,
+        is_new: parse_flag(&query, "new")?,
     };
     let effect_query = effect::EffectQuery::parse(&request).map_err(Problem::invalid)?;
     // Another node may have recorded an act a moment ago. Without a leader, this node's state is the best there is.
@@ -140,7 +140,7 @@ pub(crate) struct Totals {
 
 /// `GET /v1/headquarters/totals`: the newest totals in the log, if no figure has changed since.
 pub(crate) async fn totals(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
-    let newest = core.read_for_caller(|_, view| {
+    let newest = core.read_public(|_, view| {
         Ok(match view.newest_totals()? {
             Some(totals) if view.are_current(&totals)? => Some(Totals {
                 index: totals.index.get(),

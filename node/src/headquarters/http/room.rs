@@ -24,7 +24,7 @@ pub(crate) async fn room(
     if person.is_none_or(|person| person.role != Role::Supervisor) {
         return Err(Refusal::NotYours.into());
     }
-    let ((recent_count, seconds), quiet) = {
+    let ((recent_count, seconds), quiet_seconds) = {
         let (timeline, now) = (timeline.read(&core).await?, core.now_seconds());
         (timeline.recent_reports(now), timeline.quiet_for(now))
     };
@@ -36,7 +36,7 @@ pub(crate) async fn room(
             expected: progress.total,
             came: recent_count,
             within: Duration::from_secs(seconds),
-            quiet: quiet.map(Duration::from_secs),
+            quiet: quiet_seconds.map(Duration::from_secs),
         };
         Ok(Room {
             items: work.open_items()?,
@@ -66,7 +66,7 @@ pub(crate) fn machines(core: &Core) -> Machines {
     let voters = &status.members.voters;
     let now = core.uptime();
     // `has_leader` locks the same observations, so it is called later.
-    let answer = core.observed().present(voters, status.ordinal, now);
+    let answer = core.observed().count_present(voters, status.ordinal, now);
     Machines {
         nodes: voters.len(),
         answer,

@@ -69,9 +69,9 @@ pub(crate) async fn scan(
     headers: HeaderMap,
 ) -> Response {
     let answer = released_copy(core, &image, &headers).await.into_response();
-    let is_final = answer.status() == StatusCode::NOT_FOUND || answer.status().as_u16() < 400;
+    let is_cacheable = answer.status() == StatusCode::NOT_FOUND || answer.status().as_u16() < 400;
     (
-        published.with_cache_control(is_final.then_some(SHORT_CACHE)),
+        published.with_cache_control(is_cacheable.then_some(SHORT_CACHE)),
         answer,
     )
         .into_response()
@@ -82,13 +82,13 @@ async fn released_copy(
     image: &str,
     headers: &HeaderMap,
 ) -> Result<Response, Problem> {
-    let missing = || Problem::not_found("no released scan has this hash");
+    let not_found = || Problem::not_found("no released scan has this hash");
     let hash = image_hash(image)?;
     let content_type = core.read_tables(ReadFor::Public, move |_, tables| {
         released_media_type(tables, &hash)
     });
-    let content_type = content_type.await?.ok_or_else(missing)?;
-    let bytes = find(&core, hash).await?.ok_or_else(missing)?;
+    let content_type = content_type.await?.ok_or_else(not_found)?;
+    let bytes = find(&core, hash).await?.ok_or_else(not_found)?;
     let tagged = TaggedContent {
         tag: hash,
         cache_control: SHORT_CACHE,
@@ -110,8 +110,8 @@ fn released_media_type<T: Tables>(tables: &T, copy: &Hash) -> Result<Option<&'st
     };
     let released = scan.released.filter(|_| release == Some(Release::Released));
     let content_type = released.map(|released| released.copy.media_type);
-    let mut known = COPY_MEDIA_TYPES.into_iter();
-    Ok(known.find(|known| content_type.as_deref() == Some(known)))
+    let mut allowed = COPY_MEDIA_TYPES.into_iter();
+    Ok(allowed.find(|it| content_type.as_deref() == Some(it)))
 }
 
 /// `GET /v1/headquarters/scans`, for signed-in people.

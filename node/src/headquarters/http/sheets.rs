@@ -48,7 +48,7 @@ pub(crate) async fn list(
     SignedIn(person): SignedIn,
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::NotYours)?;
-    let night = timeline.read(&core).await?;
+    let history = timeline.read(&core).await?;
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
         let work = Headquarters::new(tables, core.now().get());
         let Some(roster) = View::new(tables).shared_roster()? else {
@@ -59,7 +59,7 @@ pub(crate) async fn list(
         let papers = papers.read(&View::new(tables))?.clone();
         let precincts = roster.precincts();
         let rows = precincts.map(|unit| {
-            let sheet = night.sheets().get(&unit.id);
+            let sheet = history.sheets().get(&unit.id);
             let signers = sheet.iter().flat_map(|sheet| &sheet.signers);
             let mut people: Vec<String> = signers
                 .filter_map(|key| people.get(&PersonNumber::of_key(key)?).cloned())

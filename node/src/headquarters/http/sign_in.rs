@@ -22,13 +22,13 @@ pub(super) async fn with_card(
     note: String,
     card: SecretHash,
 ) -> Result<(Command, Option<SecretHash>), Problem> {
-    let text = SignedNote::parse(note.as_bytes());
-    let text = text.map_err(|error| Problem::invalid(error.to_string()))?;
-    let new = parse_signed_text::<NewSession>(text.text()).ok_or(Refusal::BadSignature)?;
-    let SignInWith::Card { key, pin } = new.with else {
+    let signed = SignedNote::parse(note.as_bytes());
+    let signed = signed.map_err(|error| Problem::invalid(error.to_string()))?;
+    let sign_in = parse_signed_text::<NewSession>(signed.text()).ok_or(Refusal::BadSignature)?;
+    let SignInWith::Card { key, pin } = sign_in.with else {
         return Err(Problem::invalid("this sign-in names no card"));
     };
-    let session = new.session;
+    let session = sign_in.session;
     let command = if is_listed(core, &key).await? {
         Command::ProvenSignIn { note }
     } else {
@@ -36,7 +36,7 @@ pub(super) async fn with_card(
             card,
             pin,
             session: session.clone(),
-            station: new.station,
+            station: sign_in.station,
         }
     };
     Ok((command, Some(session)))
@@ -47,8 +47,8 @@ pub(super) fn with_security_key(
     text: String,
     touch: Touch,
 ) -> Result<(Command, Option<SecretHash>), Problem> {
-    let new = parse_signed_text::<NewSession>(&text).ok_or(Refusal::BadSignature)?;
-    Ok((Command::ProvenTouch { text, touch }, Some(new.session)))
+    let sign_in = parse_signed_text::<NewSession>(&text).ok_or(Refusal::BadSignature)?;
+    Ok((Command::ProvenTouch { text, touch }, Some(sign_in.session)))
 }
 
 /// Whether a registrar has listed a card with this key. If not, this node first catches up with the cluster.

@@ -34,12 +34,12 @@ pub(super) async fn person(
     core: &Arc<Core>,
     headers: &HeaderMap,
 ) -> Result<Option<Person>, Problem> {
-    let found = match session(headers) {
+    let holder = match session(headers) {
         Some(session) => with_key(core, session).await?,
         None => None,
     };
-    let found = found.filter(|(_, key)| *key != KeyStatus::Revoked);
-    Ok(found.map(|(person, _)| person))
+    let holder = holder.filter(|(_, key)| *key != KeyStatus::Revoked);
+    Ok(holder.map(|(person, _)| person))
 }
 
 /// The person of a session, with the standing of her key.

@@ -11,8 +11,8 @@ use crate::cosigning::cosigner;
 /// The seconds by which this node's clock leads the two medians of all clocks, its own included. With an odd number of
 /// clocks both are equal.
 pub(super) struct ClockLead {
-    over_earlier: i128,
-    over_later: i128,
+    over_low_median: i128,
+    over_high_median: i128,
 }
 
 impl ClockLead {
@@ -21,37 +21,37 @@ impl ClockLead {
     }
 
     fn new(own: UnixSeconds, mut clocks: Vec<UnixSeconds>) -> Self {
-        let later = cosigner::clocks(own, clocks.clone()).median;
+        let high_median = cosigner::clocks(own, clocks.clone()).median;
         let middle = clocks.len() >> 1;
         clocks.push(own);
         clocks.sort_unstable();
-        let earlier = clocks.get(middle).copied().unwrap_or(own);
+        let low_median = clocks.get(middle).copied().unwrap_or(own);
         let lead = |other: UnixSeconds| i128::from(own.get()).saturating_sub(other.get().into());
         Self {
-            over_earlier: lead(earlier),
-            over_later: lead(later),
+            over_low_median: lead(low_median),
+            over_high_median: lead(high_median),
         }
     }
 
     pub(super) fn blocks_cosigning(&self) -> bool {
-        self.over_later > i128::from(MAX_LEAD_SECONDS)
+        self.over_high_median > i128::from(MAX_LEAD_SECONDS)
     }
 
     /// Warns of a difference in either direction: a slow clock blocks nothing, but the node signs wrong times. Only a
     /// majority of clocks shows that this one is wrong.
     pub(super) fn check(&self) -> Readiness {
         let limit = i128::from(MAX_LEAD_SECONDS);
-        let outvoted = "the other nodes' clocks; set this machine's clock";
-        let tied =
+        let own_fault = "the other nodes' clocks; set this machine's clock";
+        let either_fault =
             "another node's clock; either side may be wrong, so check the time on every node";
         let (lead, detail) = if self.blocks_cosigning() {
-            (self.over_later, outvoted)
-        } else if self.over_earlier < -limit {
-            (self.over_earlier, outvoted)
-        } else if self.over_earlier > limit {
-            (self.over_earlier, tied)
-        } else if self.over_later < -limit {
-            (self.over_later, tied)
+            (self.over_high_median, own_fault)
+        } else if self.over_low_median < -limit {
+            (self.over_low_median, own_fault)
+        } else if self.over_low_median > limit {
+            (self.over_low_median, either_fault)
+        } else if self.over_high_median < -limit {
+            (self.over_high_median, either_fault)
         } else {
             return Readiness::Passed;
         };

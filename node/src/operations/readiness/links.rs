@@ -7,14 +7,15 @@ use replica::{LinkMap, ReplicaStatus, Role};
 use super::Readiness;
 
 pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Readiness {
-    let own = status.ordinal;
+    let own_id = status.ordinal;
     let voters = status.members.voters.iter().copied();
-    let broken: Vec<u64> = voters.filter(|it| !links.is_whole(own, *it)).collect();
-    if links.is_cut_off(own) {
-        let why = failures(links, status, &broken);
+    let broken: Vec<u64> = voters.filter(|it| !links.is_whole(own_id, *it)).collect();
+    if links.is_cut_off(own_id) {
+        let why = describe_failures(links, status, &broken);
         // A leader that takes no calls leads on if no other node can, and it still records its own callers' reports.
-        let is_recording =
-            status.role == Role::Leader && links.calls_majority(own) && !links.is_ignored(own);
+        let is_recording = status.role == Role::Leader
+            && links.calls_majority(own_id)
+            && !links.is_ignored(own_id);
         return if is_recording {
             Readiness::Warning(
                 Cause::LinkBroken,
@@ -35,7 +36,7 @@ pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Readiness {
     if suspects.is_empty() {
         return Readiness::Passed;
     }
-    let why = failures(links, status, &suspects);
+    let why = describe_failures(links, status, &suspects);
     if suspects.iter().any(is_leader) {
         Readiness::Failed(
             Cause::LinkBroken,
@@ -46,9 +47,9 @@ pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Readiness {
     }
 }
 
-/// Says in which directions the links to `others` fail.
-fn failures(links: &LinkMap, status: &ReplicaStatus, others: &[u64]) -> String {
-    let own = status.ordinal;
+/// Says in which directions the links to `peers` fail.
+fn describe_failures(links: &LinkMap, status: &ReplicaStatus, peers: &[u64]) -> String {
+    let own_id = status.ordinal;
     let names = |nodes: &[u64], fails: &dyn Fn(u64) -> bool| {
         let failing = nodes.iter().filter(|node| fails(**node));
         let members = failing.filter_map(|node| status.members.nodes.get(node));
@@ -57,10 +58,10 @@ fn failures(links: &LinkMap, status: &ReplicaStatus, others: &[u64]) -> String {
             .collect::<Vec<_>>()
             .join(", ")
     };
-    let name = names(&[own], &|_| true);
+    let name = names(&[own_id], &|_| true);
     let name = if name.is_empty() { "this node" } else { &name };
-    let outgoing = names(others, &|node| links.fails(own, node));
-    let incoming = names(others, &|node| links.fails(node, own));
+    let outgoing = names(peers, &|node| links.fails(own_id, node));
+    let incoming = names(peers, &|node| links.fails(node, own_id));
     match (outgoing.is_empty(), incoming.is_empty()) {
         (false, true) => format!("messages from {name} to {outgoing} fail"),
         (true, _) => format!("messages from {incoming} to {name} fail"),

@@ -71,7 +71,7 @@ async fn a_snapshot_is_installed_although_its_sender_has_gone_and_sends_it_again
     let broken_off = timeout(Duration::from_millis(20), send(Duration::ZERO)).await;
     assert!(broken_off.is_err(), "{broken_off:?}");
     let answer = send(Duration::from_millis(10)).await.unwrap();
-    assert_eq!(wire::vote_in(answer.vote).unwrap(), vote);
+    assert_eq!(wire::decode_vote(answer.vote).unwrap(), vote);
     replica
         .wait_for_status(|status| status.applied == Some(9))
         .await;
@@ -89,7 +89,7 @@ async fn an_answered_snapshot_is_on_this_nodes_disk() {
     let replica = replica.await.unwrap();
     let vote = Vote::new_committed(2, 1);
     let entry = |log_id, payload| Entry { log_id, payload };
-    let request = wire::append_out(AppendEntries {
+    let request = wire::encode_append(AppendEntries {
         vote,
         prev_log_id: None,
         entries: vec![
@@ -124,7 +124,7 @@ async fn an_earlier_leader_that_sends_a_snapshot_is_told_at_once_that_there_is_a
         let inbound = replica.inbound();
         async move {
             let answer = timeout(Duration::from_secs(1), inbound.snapshot(1, frames)).await;
-            wire::vote_in(answer.unwrap().unwrap().vote).unwrap()
+            wire::decode_vote(answer.unwrap().unwrap().vote).unwrap()
         }
     };
     let (earlier, newer) = (Vote::new_committed(2, 1), Vote::new_committed(3, 1));
