@@ -83,7 +83,7 @@ struct Wording {
     sentences: Vec<caucus::Sentence>,
     correction: Vec<caucus::Sentence>,
     /// Whether they name the winners of the current figures.
-    are_final: bool,
+    names_winners: bool,
     is_withheld: bool,
 }
 
@@ -94,13 +94,16 @@ impl Announcement {
             return Ok(None);
         };
         let wording = Wording::read(view, summary, &ranking)?;
-        let open = OpenPrecincts::read(view, summary)?;
-        let (lead_can_change, counts) = (open.can_change(view, summary, &ranking)?, open.counts());
-        let delegates_can_change = open.can_change_delegates(summary);
+        let open_precincts = OpenPrecincts::read(view, summary)?;
+        let (lead_can_change, counts) = (
+            open_precincts.can_change(view, summary, &ranking)?,
+            open_precincts.counts(),
+        );
+        let delegates_can_change = open_precincts.can_change_delegates(summary);
         let can_change = lead_can_change || delegates_can_change;
-        let outlook = match (can_change, wording.are_final) {
+        let outlook = match (can_change, wording.names_winners) {
             _ if wording.is_withheld
-                || summary.progress().included() == 0 && !wording.are_final =>
+                || summary.progress().included() == 0 && !wording.names_winners =>
             {
                 None
             }
@@ -114,7 +117,7 @@ impl Announcement {
             }
             (false, _) => None,
         };
-        let winners = if wording.are_final {
+        let winners = if wording.names_winners {
             ranking.winners()
         } else {
             Winners::default()
@@ -139,9 +142,9 @@ impl Announcement {
     /// One for each contest of the view that has a ranking, in the order of the paper.
     pub fn of_contests<T: Tables>(view: &View<'_, T>, shown: Shown) -> Result<Vec<Self>, Fault> {
         let summaries = Summary::of_contests(view, shown)?.into_iter();
-        let all = summaries
+        let announcements = summaries
             .map(|it| Self::read(&view.of_contest(it.rules().contest().map(|it| it.id)), &it));
-        all.filter_map(Result::transpose).collect()
+        announcements.filter_map(Result::transpose).collect()
     }
 
     /// The first sentence, without its full stop: `Ana Ruiz wins`, or `Passing so far`.
@@ -151,21 +154,21 @@ impl Announcement {
 
     /// The sentences after the title.
     pub fn details(&self) -> String {
-        joined(self.all().skip(1))
+        join_sentences(self.all_sentences().skip(1))
     }
 
     /// All sentences.
     pub fn text(&self) -> String {
-        joined(self.all())
+        join_sentences(self.all_sentences())
     }
 
     /// What a correction would change. Empty if the outcome is as it was certified.
     pub fn correction(&self) -> String {
-        joined(self.correction.iter())
+        join_sentences(self.correction.iter())
     }
 
     /// The text without the sentence about open precincts, which it does not read.
-    pub(crate) fn without_outlook<T: Tables>(
+    pub(crate) fn text_without_outlook<T: Tables>(
         view: &View<'_, T>,
         summary: &Summary,
         ranking: &Ranking,
@@ -176,7 +179,7 @@ impl Announcement {
         ))
     }
 
-    fn all(&self) -> impl Iterator<Item = &Sentence> {
+    fn all_sentences(&self) -> impl Iterator<Item = &Sentence> {
         self.sentences
             .iter()
             .chain(&self.correction)
@@ -200,18 +203,18 @@ impl Wording {
             }
             Official::Unofficial => None,
             Official::Certified | Official::Withheld => {
-                (wording.stage, wording.sentences, wording.are_final) =
+                (wording.stage, wording.sentences, wording.names_winners) =
                     ("certified", ranking.final_words(), true);
                 return Ok(wording);
             }
             Official::Corrected => view.certification()?,
         };
-        let certified = certification
+        let scenario = certification
             .map(|it| view.certified_scenario(&it))
             .transpose()?
             .flatten();
-        let Some((certified_ranking, changed)) =
-            certified.and_then(|(it, changed)| Some((it.ranking()?, changed)))
+        let Some((certified_ranking, changed_units)) =
+            scenario.and_then(|(it, changed_units)| Some((it.ranking()?, changed_units)))
         else {
             (wording.stage, wording.sentences) = ("counting", ranking.words_so_far());
             let revoked = view.revoked_certification()?;
@@ -221,14 +224,16 @@ impl Wording {
             return Ok(wording);
         };
         wording.stage = "corrected";
-        wording.are_final = certified_ranking.winners() == ranking.winners();
-        if wording.are_final {
+        wording.names_winners = certified_ranking.winners() == ranking.winners();
+        if wording.names_winners {
             wording.sentences = ranking.final_words();
-            wording
-                .sentences
-                .extend(changed.first().map(|_| caucus::Sentence::outcome_stands()));
+            wording.sentences.extend(
+                changed_units
+                    .first()
+                    .map(|_| caucus::Sentence::outcome_stands()),
+            );
         } else {
-            let unit_names: Vec<String> = changed.into_iter().map(|unit| unit.name).collect();
+            let unit_names: Vec<String> = changed_units.into_iter().map(|unit| unit.name).collect();
             (wording.sentences, wording.correction) = (
                 certified_ranking.words_of_certified(),
                 ranking.words_of_correction(&unit_names),
@@ -238,6 +243,6 @@ impl Wording {
     }
 }
 
-fn joined<'s>(sentences: impl Iterator<Item = &'s Sentence>) -> String {
+fn join_sentences<'s>(sentences: impl Iterator<Item = &'s Sentence>) -> String {
     caucus::with_full_stops(sentences.map(|it| &it.text))
 }

@@ -65,7 +65,7 @@ pub(crate) struct Area<'a> {
     pub(crate) place: PlaceId<'a>,
     pub(crate) name: &'a str,
     /// The district that it belongs to.
-    pub(crate) within: Option<&'a DistrictId>,
+    pub(crate) district: Option<&'a DistrictId>,
     pub(crate) counts: Counts,
     /// The same without the test line.
     pub(crate) precincts: Counts,
@@ -78,20 +78,20 @@ impl Area<'_> {
     }
 
     /// Whether it is one of the counties and pools that make up the state or a district.
-    pub(crate) fn is_part_of(&self, whole: PlaceId<'_>) -> bool {
+    pub(crate) fn is_part_of(&self, parent: PlaceId<'_>) -> bool {
         let is_county_or_pool = matches!(self.place.level, Level::County | Level::Pool);
-        let district = self.within.map(DistrictId::as_str);
+        let district = self.district.map(DistrictId::as_str);
         is_county_or_pool
-            && (whole == PlaceId::STATE
-                || district.map(|id| Level::District.with_id(id)) == Some(whole))
+            && (parent == PlaceId::STATE
+                || district.map(|id| Level::District.with_id(id)) == Some(parent))
     }
 }
 
 /// All areas of a publication: the state, then districts, counties and pools, each ascending.
 pub(crate) fn areas(publication: &Publication) -> Vec<Area<'_>> {
-    let mut areas = vec![area(PlaceId::STATE, &publication.issuer.state, None)];
+    let mut areas = vec![empty_area(PlaceId::STATE, &publication.issuer.state, None)];
     for district in districts(publication) {
-        areas.push(area(
+        areas.push(empty_area(
             Level::District.with_id(district.as_str()),
             district.as_str(),
             None,
@@ -99,11 +99,11 @@ pub(crate) fn areas(publication: &Publication) -> Vec<Area<'_>> {
     }
     for county in publication.roster.counties() {
         let place = Level::County.with_id(county.id.as_str());
-        areas.push(area(place, &county.name, county.district.as_ref()));
+        areas.push(empty_area(place, &county.name, county.district.as_ref()));
     }
     for pool in publication.rules.pools() {
         let place = Level::Pool.with_id(pool.id.as_str());
-        areas.push(area(place, &pool.name, pool.district.as_ref()));
+        areas.push(empty_area(place, &pool.name, pool.district.as_ref()));
     }
     for (unit, row) in publication.unit_rows() {
         let places = places_of(publication, unit);
@@ -117,11 +117,11 @@ pub(crate) fn areas(publication: &Publication) -> Vec<Area<'_>> {
     areas
 }
 
-fn area<'a>(place: PlaceId<'a>, name: &'a str, within: Option<&'a DistrictId>) -> Area<'a> {
+fn empty_area<'a>(place: PlaceId<'a>, name: &'a str, district: Option<&'a DistrictId>) -> Area<'a> {
     Area {
         place,
         name,
-        within,
+        district,
         counts: Counts::default(),
         precincts: Counts::default(),
     }
@@ -145,7 +145,7 @@ pub(crate) fn places_of<'a>(publication: &'a Publication, unit: &'a Unit) -> Vec
 }
 
 /// The rows of an area on a basis. `None` if nothing was counted there.
-pub(crate) fn rows<'a>(
+pub(crate) fn area_rows<'a>(
     publication: &'a Publication,
     basis: Basis,
     place: PlaceId<'_>,

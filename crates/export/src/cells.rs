@@ -3,7 +3,7 @@
 
 use caucus::{Basis, ColumnId, GroupId, ResultRow, Rules};
 
-use crate::facts::decimal;
+use crate::facts::sde_decimal;
 use crate::publication::Figures;
 
 /// A figure with its basis and its column.
@@ -17,10 +17,10 @@ pub(crate) fn area_cells(rules: &Rules, basis: Basis, row: &ResultRow) -> Vec<Ce
     };
     let numbers = columns.iter().zip(&row.numbers);
     let numbers = numbers.map(|(column, number)| (basis, column.id, number.to_string()));
-    let worth = rules
+    let sde_cell = rules
         .award()
         .map(|_| (basis, ColumnId::SDE, row.sde.decimal(4)));
-    numbers.chain(worth).collect()
+    numbers.chain(sde_cell).collect()
 }
 
 /// One group's figures at a unit: those reported, then those that the rules of an award give. The rules never
@@ -35,12 +35,16 @@ pub(crate) fn unit_cells(rules: &Rules, figures: &Figures, group: &GroupId) -> V
         })
         .collect();
     if rules.award().is_some() {
-        let by_rules = figures.recomputed.by.get(group).to_string();
+        let delegates = figures.recomputed.by.get(group).to_string();
         let (sde, recomputed) = (&figures.sde, &figures.recomputed_sde);
-        cells.push((Basis::Reported, ColumnId::SDE, decimal(sde, group)));
+        cells.push((Basis::Reported, ColumnId::SDE, sde_decimal(sde, group)));
         let result = rules.form().result().columns();
-        cells.extend(result.map(|column| (Basis::Recomputed, column, by_rules.clone())));
-        cells.push((Basis::Recomputed, ColumnId::SDE, decimal(recomputed, group)));
+        cells.extend(result.map(|column| (Basis::Recomputed, column, delegates.clone())));
+        cells.push((
+            Basis::Recomputed,
+            ColumnId::SDE,
+            sde_decimal(recomputed, group),
+        ));
     }
     cells
 }

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use caucus::{Basis, ColumnId, GroupId, Rules, Sde, Standing};
 
 use crate::Format;
-use crate::areas::{Area, areas, places_of, rows};
+use crate::areas::{Area, area_rows, areas, places_of};
 use crate::facts::{Column, Fact, Key};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId};
@@ -26,13 +26,13 @@ type Sums<'a> = BTreeMap<(PlaceId<'a>, Basis, Option<&'a GroupId>), Sum>;
 
 /// The rows of an area: one for each group, and in a count one for the room. A whole election with contests has
 /// none for the room.
-fn keys(rules: &Rules) -> impl Iterator<Item = (Option<&GroupId>, &[caucus::Column])> {
+fn row_layouts(rules: &Rules) -> impl Iterator<Item = (Option<&GroupId>, &[caucus::Column])> {
     let form = rules.form();
     let groups = rules.groups().iter();
-    let room = rules.award().is_none() && !rules.has_contests() && !form.room().is_empty();
+    let has_room_row = rules.award().is_none() && !rules.has_contests() && !form.room().is_empty();
     groups
         .map(|group| (Some(&group.id), form.columns()))
-        .chain(room.then(|| (None, form.room())))
+        .chain(has_room_row.then(|| (None, form.room())))
 }
 
 /// Returns the first contradiction.
@@ -40,16 +40,16 @@ pub(crate) fn check(publication: &Publication, format: Format) -> Result<(), Exp
     let roster = publication.roster.units().map(|unit| &unit.id);
     if !publication.units.iter().map(|row| &row.unit).eq(roster) {
         let what = "the rows are not the units of the roster, ascending".to_owned();
-        return Err(ExportFault::whole(format, Difference::Broken(what)));
+        return Err(ExportFault::of_file(format, Difference::Broken(what)));
     }
     for row in &publication.units {
-        let silent = matches!(row.report, Report::Silent);
-        if silent != (row.standing == Standing::Silent) {
+        let is_silent = matches!(row.report, Report::Silent);
+        if is_silent != (row.standing == Standing::Silent) {
             let key = Key {
                 place: Level::Unit.with_id(row.unit.as_str()),
                 column: Column::Fact(Fact::Standing),
             };
-            return Err(broken(
+            return Err(inconsistency(
                 format,
                 key,
                 "a unit is silent if and only if it has no current report",
@@ -66,7 +66,7 @@ pub(crate) fn check(publication: &Publication, format: Format) -> Result<(), Exp
     Ok(())
 }
 
-fn broken(format: Format, key: Key<'_>, what: &str) -> ExportFault {
+fn inconsistency(format: Format, key: Key<'_>, what: &str) -> ExportFault {
     ExportFault {
         format,
         place: key.place.to_string(),
@@ -94,7 +94,7 @@ fn sums(publication: &Publication) -> Sums<'_> {
                 };
                 if is_counted {
                     let rules = publication.rules.of_unit(unit);
-                    add(rules, &mut sums, place, basis, figures);
+                    add_figures(rules, &mut sums, place, basis, figures);
                 }
             }
         }
@@ -102,30 +102,30 @@ fn sums(publication: &Publication) -> Sums<'_> {
     sums
 }
 
-fn add<'a>(
+fn add_figures<'a>(
     rules: &'a Rules,
     sums: &mut Sums<'a>,
     place: PlaceId<'a>,
     basis: Basis,
     figures: &Figures,
 ) {
-    for (group, columns) in keys(rules) {
+    for (group, columns) in row_layouts(rules) {
         let sum = sums.entry((place, basis, group)).or_default();
         sum.numbers.resize(columns.len(), 0);
         for (sum, column) in sum.numbers.iter_mut().zip(columns) {
             let number = figures.number(rules, basis, column.id, group);
             *sum += u128::from(number);
         }
-        let worth = match basis {
+        let sde = match basis {
             Basis::Reported | Basis::Verified => &figures.sde,
             Basis::Recomputed => &figures.recomputed_sde,
         };
         // The equivalents of the state and of a district are summed from its counties and pools. Most cells
         // are 0.
-        let part = matches!(place.level, Level::County | Level::Pool);
-        let worth = group.and_then(|group| worth.get(group));
-        if let Some(worth) = worth.filter(|worth| part && **worth != Sde::zero()) {
-            sum.sde = sum.sde.plus(worth);
+        let is_part = matches!(place.level, Level::County | Level::Pool);
+        let sde = group.and_then(|group| sde.get(group));
+        if let Some(sde) = sde.filter(|sde| is_part && **sde != Sde::zero()) {
+            sum.sde = sum.sde.plus(sde);
         }
     }
 }
@@ -138,27 +138,27 @@ fn check_area_sum(
     sums: &Sums<'_>,
 ) -> Result<(), ExportFault> {
     let place = area.place;
-    let listed = rows(publication, basis, place).unwrap_or_default();
+    let listed_rows = area_rows(publication, basis, place).unwrap_or_default();
     let rules = &publication.rules;
-    let has_all_groups = listed
+    let has_all_groups = listed_rows
         .iter()
         .map(|row| row.group.as_ref())
-        .eq(keys(rules).map(|(group, _)| group));
+        .eq(row_layouts(rules).map(|(group, _)| group));
     // With contests an area has only the groups of its own.
     let has_own_groups =
-        rules.has_contests() && listed.is_sorted_by(|one, next| one.group < next.group);
-    if !listed.is_empty() && !has_all_groups && !has_own_groups {
+        rules.has_contests() && listed_rows.is_sorted_by(|one, next| one.group < next.group);
+    if !listed_rows.is_empty() && !has_all_groups && !has_own_groups {
         let column = Column::Fact(Fact::Units);
         let what = format!("the {basis} rows are not those of the groups, ascending");
-        return Err(broken(format, Key { place, column }, &what));
+        return Err(inconsistency(format, Key { place, column }, &what));
     }
-    for (group, columns) in keys(rules) {
-        let row = listed.iter().find(|row| row.group.as_ref() == group);
+    for (group, columns) in row_layouts(rules) {
+        let row = listed_rows.iter().find(|row| row.group.as_ref() == group);
         let sum = sums.get(&(place, basis, group));
         let parts = areas.iter().filter(|part| part.is_part_of(place));
-        let parts = parts.filter_map(|part| rows(publication, basis, part.place));
+        let parts = parts.filter_map(|part| area_rows(publication, basis, part.place));
         let group_rows = parts.flatten().filter(|row| row.group.as_ref() == group);
-        let worth: Sde = if matches!(place.level, Level::State | Level::District) {
+        let summed_sde: Sde = if matches!(place.level, Level::State | Level::District) {
             group_rows.map(|row| row.sde.clone()).sum()
         } else {
             sum.map(|sum| sum.sde.clone()).unwrap_or_default()
@@ -167,25 +167,25 @@ fn check_area_sum(
         let sum = sum.unwrap_or(&zero);
         let name = group.map_or("", GroupId::as_str);
         for (position, column) in columns.iter().enumerate() {
-            let stated = row.and_then(|row| row.numbers.get(position));
-            let stated = stated.copied().unwrap_or(0);
+            let listed = row.and_then(|row| row.numbers.get(position));
+            let listed = listed.copied().unwrap_or(0);
             let summed = sum.numbers.get(position).copied().unwrap_or(0);
-            if u128::from(stated) != summed {
+            if u128::from(listed) != summed {
                 let column = Column::Cell(basis, column.id, name);
-                let what = format!("`{stated}` is listed, but its units add up to `{summed}`");
-                return Err(broken(format, Key { place, column }, &what));
+                let what = format!("`{listed}` is listed, but its units add up to `{summed}`");
+                return Err(inconsistency(format, Key { place, column }, &what));
             }
         }
         // Only the ledger decides which attendance gives the worth of a site on this basis.
         if (basis, place.level) == (Basis::Verified, Level::Pool) {
             continue;
         }
-        let listed = row.map_or_else(Sde::zero, |row| row.sde.clone());
-        if listed != worth {
+        let listed_sde = row.map_or_else(Sde::zero, |row| row.sde.clone());
+        if listed_sde != summed_sde {
             let column = Column::Cell(basis, ColumnId::SDE, name);
-            let (listed, worth) = (listed.exact(), worth.exact());
-            let what = format!("`{listed}` is listed, but its parts add up to `{worth}`");
-            return Err(broken(format, Key { place, column }, &what));
+            let (listed_sde, summed_sde) = (listed_sde.exact(), summed_sde.exact());
+            let what = format!("`{listed_sde}` is listed, but its parts add up to `{summed_sde}`");
+            return Err(inconsistency(format, Key { place, column }, &what));
         }
     }
     Ok(())

@@ -20,7 +20,7 @@ pub struct Moment(u64);
 const EPOCH: DateTime = DateTime::constant(1970, 1, 1, 0, 0, 0, 0);
 
 /// The first second of year 10000, which no format here can write.
-const END: u64 = 253_402_300_800;
+const END_SECONDS: u64 = 253_402_300_800;
 
 const SECONDS_PER_DAY: u64 = 86_400;
 
@@ -45,7 +45,7 @@ impl Day {
 impl Moment {
     /// The moment, if it is before year 10000.
     pub const fn from_unix(seconds: u64) -> Option<Self> {
-        if seconds < END {
+        if seconds < END_SECONDS {
             Some(Self(seconds))
         } else {
             None
@@ -112,13 +112,13 @@ mod tests {
             (951_782_400, "2000-02-29T00:00:00Z"),
             (1_580_786_100, "2020-02-04T03:15:00Z"),
             (4_107_542_400, "2100-03-01T00:00:00Z"),
-            (END - 1, "9999-12-31T23:59:59Z"),
+            (END_SECONDS - 1, "9999-12-31T23:59:59Z"),
         ] {
             let moment = Moment::from_unix(seconds).unwrap();
             assert_eq!(moment.to_string(), text);
             assert_eq!(Moment::parse(text), Some(moment));
         }
-        assert_eq!(Moment::from_unix(END), None);
+        assert_eq!(Moment::from_unix(END_SECONDS), None);
     }
 
     #[test]

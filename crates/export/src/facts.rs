@@ -12,7 +12,7 @@ use std::fmt;
 use caucus::{Basis, ColumnId, GroupId, Kind, Rules, Sde, Unit, words};
 
 use crate::Format;
-use crate::areas::{Area, areas, rows};
+use crate::areas::{Area, area_rows, areas};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId, area_of};
 use crate::publication::{Figures, Publication, UnitRow};
@@ -201,10 +201,10 @@ impl<'a> ExpectedFacts<'a> {
             supplement,
             facts: BTreeMap::new(),
         };
-        expected.add_whole(publication);
+        expected.add_header(publication);
         expected.add_outcomes(&publication.rules);
         for (unit, row) in publication.unit_rows() {
-            expected.unit(unit, row);
+            expected.add_unit(unit, row);
             if format != Format::Json {
                 let is_test_line = publication.roster.is_test_line(unit);
                 expected.add_location(
@@ -215,11 +215,11 @@ impl<'a> ExpectedFacts<'a> {
             }
             if let Some(figures) = row.report.figures() {
                 let rules = publication.rules.of_unit(unit);
-                expected.figures(Level::Unit.with_id(row.unit.as_str()), rules, figures);
+                expected.add_figures(Level::Unit.with_id(row.unit.as_str()), rules, figures);
             }
         }
         for area in areas(publication) {
-            expected.area(publication, &area);
+            expected.add_area(publication, &area);
         }
         for (basis, rows) in &publication.national {
             for row in rows {
@@ -235,7 +235,7 @@ impl<'a> ExpectedFacts<'a> {
     }
 
     fn add(&mut self, place: PlaceId<'a>, column: Column<'a>, text: impl Into<Cow<'a, str>>) {
-        if covers(self.format, place, column) {
+        if has_fact(self.format, place, column) {
             let expected = ExpectedFact {
                 text: text.into(),
                 is_matched: Cell::new(false),
@@ -244,44 +244,44 @@ impl<'a> ExpectedFacts<'a> {
         }
     }
 
-    fn fact(&mut self, place: PlaceId<'a>, fact: Fact, text: impl Into<Cow<'a, str>>) {
+    fn put(&mut self, place: PlaceId<'a>, fact: Fact, text: impl Into<Cow<'a, str>>) {
         self.add(place, Column::Fact(fact), text);
     }
 
-    fn add_whole(&mut self, publication: &'a Publication) {
+    fn add_header(&mut self, publication: &'a Publication) {
         let whole = PlaceId::WHOLE;
-        self.fact(whole, Fact::Election, publication.election.as_str());
-        self.fact(whole, Fact::Title, publication.title.as_str());
-        self.fact(whole, Fact::Mode, publication.mode.as_str());
-        self.fact(whole, Fact::Day, publication.day.to_string());
-        self.fact(whole, Fact::Generated, publication.generated.to_string());
-        self.fact(whole, Fact::LogSize, publication.log.size.to_string());
-        self.fact(whole, Fact::LogRoot, publication.log.root.to_hex());
-        self.fact(whole, Fact::Build, publication.build.as_str());
-        self.fact(whole, Fact::RulesHash, publication.rules_hash.to_hex());
-        self.fact(whole, Fact::Issuer, publication.issuer.name.as_str());
-        self.fact(whole, Fact::ResultStatus, publication.status().as_str());
+        self.put(whole, Fact::Election, publication.election.as_str());
+        self.put(whole, Fact::Title, publication.title.as_str());
+        self.put(whole, Fact::Mode, publication.mode.as_str());
+        self.put(whole, Fact::Day, publication.day.to_string());
+        self.put(whole, Fact::Generated, publication.generated.to_string());
+        self.put(whole, Fact::LogSize, publication.log.size.to_string());
+        self.put(whole, Fact::LogRoot, publication.log.root.to_hex());
+        self.put(whole, Fact::Build, publication.build.as_str());
+        self.put(whole, Fact::RulesHash, publication.rules_hash.to_hex());
+        self.put(whole, Fact::Issuer, publication.issuer.name.as_str());
+        self.put(whole, Fact::ResultStatus, publication.status().as_str());
         if let Some(certified) = publication.certified {
-            self.fact(whole, Fact::CertifiedAt, certified.at.to_string());
+            self.put(whole, Fact::CertifiedAt, certified.at.to_string());
         }
         let rules = &publication.rules;
         if let Some(contest) = rules.contest() {
-            self.fact(whole, Fact::Contest, contest.id.as_str());
-            self.fact(whole, Fact::ContestName, contest.name.as_str());
+            self.put(whole, Fact::Contest, contest.id.as_str());
+            self.put(whole, Fact::ContestName, contest.name.as_str());
         }
         if rules.has_contests() {
-            for part in rules.parts() {
-                self.contest(publication, part);
+            for contest_rules in rules.parts() {
+                self.add_contest(publication, contest_rules);
             }
         } else {
             for group in rules.groups() {
                 let place = Level::Group.with_id(group.id.as_str());
-                self.fact(place, Fact::Name, group.name.as_str());
+                self.put(place, Fact::Name, group.name.as_str());
             }
         }
         for group in &publication.withdrawn {
             let group = Level::Group.with_id(group.as_str());
-            self.fact(group, Fact::Candidacy, "withdrawn");
+            self.put(group, Fact::Candidacy, "withdrawn");
         }
     }
 
@@ -294,14 +294,14 @@ impl<'a> ExpectedFacts<'a> {
             .zip(supplement.outcome_cells(rules))
         {
             if !text.is_empty() {
-                self.fact(PlaceId::WHOLE, fact, text);
+                self.put(PlaceId::WHOLE, fact, text);
             }
         }
         let winners = rules
             .parts()
-            .flat_map(|part| supplement.final_winners(rules, part));
+            .flat_map(|contest_rules| supplement.final_winners(rules, contest_rules));
         for group in winners.filter_map(|id| rules.group(&id)) {
-            self.fact(
+            self.put(
                 Level::Group.with_id(group.id.as_str()),
                 Fact::Winner,
                 "winner",
@@ -311,134 +311,137 @@ impl<'a> ExpectedFacts<'a> {
 
     fn add_location(&mut self, place: PlaceId<'a>, county: PlaceId<'_>, is_test_line: bool) {
         if let Some(code) = self.supplement.and_then(|it| it.fips(county)) {
-            self.fact(place, Fact::Fips, code);
+            self.put(place, Fact::Fips, code);
         }
         if is_test_line {
-            self.fact(place, Fact::TestLine, "true");
+            self.put(place, Fact::TestLine, "true");
         }
     }
 
     /// One contest of a whole election, and its groups.
-    fn contest(&mut self, publication: &'a Publication, part: &'a Rules) {
-        let Some(contest) = part.contest() else {
+    fn add_contest(&mut self, publication: &'a Publication, contest_rules: &'a Rules) {
+        let Some(contest) = contest_rules.contest() else {
             return;
         };
         let place = Level::Contest.with_id(contest.id.as_str());
-        let units: Vec<&UnitRow> = publication.units_of(part).collect();
+        let units: Vec<&UnitRow> = publication.units_of(contest_rules).collect();
         let reported = units.iter().filter(|row| row.report.figures().is_some());
-        self.fact(place, Fact::Name, contest.name.as_str());
-        self.fact(place, Fact::Units, units.len().to_string());
-        self.fact(place, Fact::Reported, reported.count().to_string());
+        self.put(place, Fact::Name, contest.name.as_str());
+        self.put(place, Fact::Units, units.len().to_string());
+        self.put(place, Fact::Reported, reported.count().to_string());
         if units.len() < publication.units.len() {
-            let ids = joined(units.iter().map(|row| &row.unit));
-            self.fact(place, Fact::ContestUnits, ids);
+            let ids = join_words(units.iter().map(|row| &row.unit));
+            self.put(place, Fact::ContestUnits, ids);
         }
-        for group in part.groups() {
-            if let Some(whole) = publication.rules.group(&part.whole_group(&group.id)) {
-                let place = Level::Group.with_id(whole.id.as_str());
-                self.fact(place, Fact::Name, group.name.as_str());
+        for group in contest_rules.groups() {
+            if let Some(whole_group) = publication
+                .rules
+                .group(&contest_rules.whole_group(&group.id))
+            {
+                let place = Level::Group.with_id(whole_group.id.as_str());
+                self.put(place, Fact::Name, group.name.as_str());
             }
         }
     }
 
-    fn unit(&mut self, unit: &'a Unit, row: &'a UnitRow) {
+    fn add_unit(&mut self, unit: &'a Unit, row: &'a UnitRow) {
         let place = Level::Unit.with_id(row.unit.as_str());
         let (level, within) = match &unit.kind {
             Kind::Precinct { county, .. } => ("precinct", county.as_str()),
             Kind::Satellite { pool } => ("satellite", pool.as_str()),
         };
-        self.fact(place, Fact::Name, unit.name.as_str());
-        self.fact(place, Fact::Level, level);
-        self.fact(place, Fact::Within, within);
-        self.fact(place, Fact::Published, row.report.published().as_str());
-        self.fact(place, Fact::Standing, row.standing.as_str());
+        self.put(place, Fact::Name, unit.name.as_str());
+        self.put(place, Fact::Level, level);
+        self.put(place, Fact::Within, within);
+        self.put(place, Fact::Published, row.report.published().as_str());
+        self.put(place, Fact::Standing, row.standing.as_str());
         if !row.marks.is_empty() {
-            self.fact(place, Fact::Marks, joined(&row.marks));
+            self.put(place, Fact::Marks, join_words(&row.marks));
         }
         if !row.findings.is_empty() {
-            self.fact(place, Fact::Findings, joined(&row.findings));
+            self.put(place, Fact::Findings, join_words(&row.findings));
         }
         if let Some(head) = row.report.head() {
-            self.fact(place, Fact::Seq, head.seq.to_string());
-            self.fact(place, Fact::Leaf, head.leaf.to_string());
-            self.fact(place, Fact::LeafHash, head.hash.to_hex());
+            self.put(place, Fact::Seq, head.seq.to_string());
+            self.put(place, Fact::Leaf, head.leaf.to_string());
+            self.put(place, Fact::LeafHash, head.hash.to_hex());
         }
     }
 
-    fn figures(&mut self, place: PlaceId<'a>, rules: &'a Rules, figures: &'a Figures) {
+    fn add_figures(&mut self, place: PlaceId<'a>, rules: &'a Rules, figures: &'a Figures) {
         let Figures {
             worksheet,
             sde,
             recomputed,
             recomputed_sde,
         } = figures;
-        let award = rules.award().is_some();
+        let is_award = rules.award().is_some();
         for (cell, number) in worksheet.cells() {
             let group = cell.group.as_ref().map_or("", GroupId::as_str);
             let column = Column::Cell(Basis::Reported, cell.column, group);
             self.add(place, column, number.to_string());
         }
-        if !award {
+        if !is_award {
             for group in rules.groups() {
                 let result = worksheet.of_group(rules.form().result(), &group.id);
                 self.add(place, Column::Total(group.id.as_str()), result.to_string());
             }
             return;
         }
-        self.fact(place, Fact::Undecided, recomputed.undecided.to_string());
+        self.put(place, Fact::Undecided, recomputed.undecided.to_string());
         for group in rules.groups() {
             let (id, name) = (&group.id, group.id.as_str());
             for column in rules.form().result().columns() {
-                let by_rules = recomputed.by.get(id).to_string();
+                let delegates = recomputed.by.get(id).to_string();
                 self.add(
                     place,
                     Column::Cell(Basis::Recomputed, column, name),
-                    by_rules,
+                    delegates,
                 );
             }
-            for (basis, worth) in [(Basis::Reported, sde), (Basis::Recomputed, recomputed_sde)] {
+            for (basis, sdes) in [(Basis::Reported, sde), (Basis::Recomputed, recomputed_sde)] {
                 let column = Column::Cell(basis, ColumnId::SDE, name);
-                self.add(place, column, decimal(worth, id));
-                self.add(place, Column::Exact(basis, name), exact(worth, id));
+                self.add(place, column, sde_decimal(sdes, id));
+                self.add(place, Column::Exact(basis, name), sde_fraction(sdes, id));
             }
         }
     }
 
-    fn area(&mut self, publication: &'a Publication, area: &Area<'a>) {
+    fn add_area(&mut self, publication: &'a Publication, area: &Area<'a>) {
         let place = area.place;
         let counts = area.counts;
-        self.fact(place, Fact::Name, area.name);
-        self.fact(place, Fact::Level, place.level.as_str());
-        if let Some(district) = area.within {
-            self.fact(place, Fact::Within, district.as_str());
+        self.put(place, Fact::Name, area.name);
+        self.put(place, Fact::Level, place.level.as_str());
+        if let Some(district) = area.district {
+            self.put(place, Fact::Within, district.as_str());
         }
-        self.fact(place, Fact::Units, counts.units.to_string());
-        self.fact(place, Fact::Reported, counts.reported.to_string());
-        self.fact(place, Fact::Verified, counts.verified.to_string());
-        self.fact(place, Fact::Held, counts.held.to_string());
-        self.fact(place, Fact::Withheld, counts.withheld.to_string());
-        self.fact(place, Fact::PercentReporting, counts.percent_reporting());
-        self.fact(place, Fact::PercentVerified, counts.percent_verified());
+        self.put(place, Fact::Units, counts.units.to_string());
+        self.put(place, Fact::Reported, counts.reported.to_string());
+        self.put(place, Fact::Verified, counts.verified.to_string());
+        self.put(place, Fact::Held, counts.held.to_string());
+        self.put(place, Fact::Withheld, counts.withheld.to_string());
+        self.put(place, Fact::PercentReporting, counts.percent_reporting());
+        self.put(place, Fact::PercentVerified, counts.percent_verified());
         let precincts = area.precincts;
-        self.fact(place, Fact::Precincts, precincts.units.to_string());
-        self.fact(
+        self.put(place, Fact::Precincts, precincts.units.to_string());
+        self.put(
             place,
             Fact::PrecinctsReported,
             precincts.reported.to_string(),
         );
-        self.fact(
+        self.put(
             place,
             Fact::PrecinctsConfirmed,
             precincts.verified.to_string(),
         );
-        self.fact(
+        self.put(
             place,
             Fact::PercentOfPrecincts,
             precincts.percent_reporting(),
         );
         self.add_location(place, place, area.is_test_line());
         for basis in Basis::ALL {
-            for row in rows(publication, basis, place).unwrap_or_default() {
+            for row in area_rows(publication, basis, place).unwrap_or_default() {
                 let form = publication.rules.form();
                 let name = row.group.as_ref().map_or("", GroupId::as_str);
                 let columns = match &row.group {
@@ -490,15 +493,15 @@ impl<'a> ExpectedFacts<'a> {
         {
             return Ok(false);
         }
-        let Some(meant) = self.get(Key { place, column }) else {
+        let Some(expected) = self.get(Key { place, column }) else {
             let written = written.to_owned();
             return Err(self.fault(place, column, Difference::Stranger { written }));
         };
-        if meant.text != written {
-            let (written, meant) = (written.to_owned(), meant.text.to_string());
+        if expected.text != written {
+            let (written, meant) = (written.to_owned(), expected.text.to_string());
             return Err(self.fault(place, column, Difference::Differs { written, meant }));
         }
-        Ok(meant.is_matched.replace(true))
+        Ok(expected.is_matched.replace(true))
     }
 
     fn get<'k>(&'k self, key: Key<'k>) -> Option<&'k ExpectedFact<'k>> {
@@ -509,10 +512,14 @@ impl<'a> ExpectedFacts<'a> {
 
     /// Returns an error for the first expected fact that is not in the file.
     pub(crate) fn check_complete(&self) -> Result<(), ExportFault> {
-        match self.facts.iter().find(|(_, meant)| !meant.is_matched.get()) {
+        match self
+            .facts
+            .iter()
+            .find(|(_, expected)| !expected.is_matched.get())
+        {
             None => Ok(()),
-            Some((key, meant)) => {
-                let meant = meant.text.to_string();
+            Some((key, expected)) => {
+                let meant = expected.text.to_string();
                 Err(self.fault(key.place, key.column, Difference::Missing { meant }))
             }
         }
@@ -535,13 +542,13 @@ impl<'a> ExpectedFacts<'a> {
 }
 
 /// A group's equivalents with four decimals.
-pub(crate) fn decimal(sdes: &BTreeMap<GroupId, Sde>, group: &GroupId) -> String {
+pub(crate) fn sde_decimal(sdes: &BTreeMap<GroupId, Sde>, group: &GroupId) -> String {
     sdes.get(group)
         .map_or_else(|| Sde::zero().decimal(4), |sde| sde.decimal(4))
 }
 
 /// A group's equivalents as a fraction.
-pub(crate) fn exact(sdes: &BTreeMap<GroupId, Sde>, group: &GroupId) -> String {
+pub(crate) fn sde_fraction(sdes: &BTreeMap<GroupId, Sde>, group: &GroupId) -> String {
     sdes.get(group)
         .map_or_else(|| Sde::zero().exact(), Sde::exact)
 }
@@ -553,26 +560,26 @@ pub(crate) fn certified_at(publication: &Publication) -> String {
 }
 
 /// Joins words with spaces, for one cell.
-pub(crate) fn joined(words: impl IntoIterator<Item = impl fmt::Display>) -> String {
+pub(crate) fn join_words(words: impl IntoIterator<Item = impl fmt::Display>) -> String {
     let words: Vec<String> = words.into_iter().map(|word| word.to_string()).collect();
     words.join(" ")
 }
 
 /// Whether files of a format contain a fact.
-fn covers(format: Format, place: PlaceId<'_>, column: Column<'_>) -> bool {
+fn has_fact(format: Format, place: PlaceId<'_>, column: Column<'_>) -> bool {
     match format {
         Format::Json => !matches!(column, Column::Total(_) | Column::Fact(Fact::Winner)),
-        Format::CsvTidy => in_tables(place, column),
+        Format::CsvTidy => is_in_tables(place, column),
         Format::CsvWide => {
-            matches!(place.level, Level::Whole | Level::Unit) && in_tables(place, column)
+            matches!(place.level, Level::Whole | Level::Unit) && is_in_tables(place, column)
         }
-        Format::Nist => in_nist(place, column),
+        Format::Nist => is_in_nist(place, column),
     }
 }
 
 /// Tables have no place for facts about the whole publication. Five of these are repeated in every row, and the
 /// outcome in some.
-fn in_tables(place: PlaceId<'_>, column: Column<'_>) -> bool {
+fn is_in_tables(place: PlaceId<'_>, column: Column<'_>) -> bool {
     match (place.level, column) {
         (Level::Group, _) | (_, Column::Exact(..) | Column::Total(_)) => false,
         (_, Column::Cell(..)) => true,
@@ -586,14 +593,14 @@ fn in_tables(place: PlaceId<'_>, column: Column<'_>) -> bool {
 
 /// The standard has no place for other bases, for codes of findings and for national delegates. For an area
 /// it has only the number of units and the number of those that have reported.
-fn in_nist(place: PlaceId<'_>, column: Column<'_>) -> bool {
+fn is_in_nist(place: PlaceId<'_>, column: Column<'_>) -> bool {
     match column {
         Column::Exact(..) => false,
         Column::Total(_) => true,
         // The room's numbers for areas are sums. The checker adds them up instead.
         Column::Cell(basis, _, group) => {
-            let of_area = group.is_empty() && place.level != Level::Unit;
-            basis == Basis::Reported && place.level != Level::National && !of_area
+            let is_area_sum = group.is_empty() && place.level != Level::Unit;
+            basis == Basis::Reported && place.level != Level::National && !is_area_sum
         }
         Column::Fact(fact) if fact.is_of_supplement() => fact == Fact::Winner,
         Column::Fact(fact) => !matches!(

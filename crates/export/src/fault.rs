@@ -56,10 +56,10 @@ pub enum Difference {
 
 impl ExportFault {
     pub(crate) fn unreadable(format: Format, error: &(impl ToString + ?Sized)) -> Self {
-        Self::whole(format, Difference::Unreadable(error.to_string()))
+        Self::of_file(format, Difference::Unreadable(error.to_string()))
     }
 
-    pub(crate) fn whole(format: Format, what: Difference) -> Self {
+    pub(crate) fn of_file(format: Format, what: Difference) -> Self {
         Self {
             format,
             place: "the file".to_owned(),

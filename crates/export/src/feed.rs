@@ -109,7 +109,7 @@ pub struct FeedRow<'a> {
 impl ChangeKind {
     /// Whether the published attendance of the unit may have changed, and with it the worth of all sites in
     /// its pool. A withheld site does not count in what is published.
-    const fn moves_pool(self) -> bool {
+    const fn changes_pool(self) -> bool {
         match self {
             Self::Report
             | Self::Correction
@@ -148,9 +148,9 @@ impl<'a> Page<'a> {
                 .or_default()
                 .push((change.leaf, change.kind, change.time));
         }
-        let moved = pools_moved(publication, changes);
+        let pools = changed_pools(publication, changes);
         for row in &publication.units {
-            let Some(leaves) = pool_of(publication, &row.unit).and_then(|pool| moved.get(pool))
+            let Some(leaves) = pool_of(publication, &row.unit).and_then(|pool| pools.get(pool))
             else {
                 continue;
             };
@@ -158,7 +158,7 @@ impl<'a> Page<'a> {
             for (leaf, time) in leaves {
                 if !unit_changes
                     .iter()
-                    .any(|(other, kind, _)| other == leaf && kind.moves_pool())
+                    .any(|(other, kind, _)| other == leaf && kind.changes_pool())
                 {
                     unit_changes.push((*leaf, ChangeKind::PoolMoved, *time));
                 }
@@ -167,8 +167,8 @@ impl<'a> Page<'a> {
         let rows = units.into_iter().map(|(unit, mut changes)| {
             changes.sort_unstable();
             changes.dedup();
-            let found = publication.units.binary_search_by(|row| row.unit.cmp(unit));
-            let now = found
+            let position = publication.units.binary_search_by(|row| row.unit.cmp(unit));
+            let now = position
                 .ok()
                 .and_then(|position| publication.units.get(position));
             FeedRow {
@@ -229,21 +229,21 @@ fn pool_of<'a>(publication: &'a Publication, unit: &UnitId) -> Option<&'a PoolId
 
 /// The pools whose attendance changed, with the leaves that changed it. A site that is no longer in the
 /// roster may have been in any pool.
-fn pools_moved<'a>(
+fn changed_pools<'a>(
     publication: &'a Publication,
     changes: &[LoggedChange],
 ) -> BTreeMap<&'a PoolId, Vec<(LeafIndex, u64)>> {
-    let mut moved: BTreeMap<&PoolId, Vec<(LeafIndex, u64)>> = BTreeMap::new();
-    for change in changes.iter().filter(|change| change.kind.moves_pool()) {
+    let mut changed: BTreeMap<&PoolId, Vec<(LeafIndex, u64)>> = BTreeMap::new();
+    for change in changes.iter().filter(|change| change.kind.changes_pool()) {
         let is_removed = publication.roster.unit(&change.unit).is_none();
         let pool = pool_of(publication, &change.unit);
         let pools = publication.rules.pools().iter().map(|pool| &pool.id);
         for pool in pools.filter(|id| is_removed || Some(*id) == pool) {
             let leaf = (change.leaf, change.time);
-            moved.entry(pool).or_default().push(leaf);
+            changed.entry(pool).or_default().push(leaf);
         }
     }
-    moved
+    changed
 }
 
 #[derive(Serialize)]

@@ -109,20 +109,20 @@ fn national_rows(rules: &Rules, delegates: &NationalDelegates) -> Vec<NationalRo
 /// Converts the ledger's changes into those of the feed. A leaf about a county, or about everything, changes
 /// each unit of its scope.
 pub fn logged(changes: &[LeafChange], roster: &Roster) -> Vec<LoggedChange> {
-    let mut logged = Vec::new();
+    let mut entries = Vec::new();
     for change in changes {
         let leaf = change.leaf.index;
         for unit in &change.units {
-            logged.extend(change_kinds(unit).into_iter().map(|kind| LoggedChange {
+            entries.extend(change_kinds(unit).into_iter().map(|kind| LoggedChange {
                 leaf,
                 unit: unit.unit.clone(),
                 kind,
                 time: change.claimed.unwrap_or_default().get(),
             }));
         }
-        logged.extend(scope_changes(change, roster, leaf));
+        entries.extend(scope_changes(change, roster, leaf));
     }
-    logged
+    entries
 }
 
 /// The changes of one unit by a leaf, as the feed names them.
@@ -159,13 +159,13 @@ fn scope_changes(change: &LeafChange, roster: &Roster, leaf: LeafIndex) -> Vec<L
         | LeafKind::Close
         | LeafKind::Totals => return Vec::new(),
     };
-    let within = |unit: &&Unit| match &change.scope {
+    let is_in_scope = |unit: &&Unit| match &change.scope {
         Some(Scope::All) => true,
         Some(Scope::County(county)) => unit.county() == Some(county),
         // If the scope is one unit, the ledger lists the change with that unit.
         Some(Scope::Unit(_)) | None => false,
     };
-    let units = roster.units().filter(within);
+    let units = roster.units().filter(is_in_scope);
     units
         .map(|unit| LoggedChange {
             leaf,

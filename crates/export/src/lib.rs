@@ -127,7 +127,7 @@ fn checked_with(
 ) -> Result<Vec<u8>, ExportFault> {
     if publication.rules.has_contests() && !Download::Data(format).has_all_contests() {
         let what = Difference::Broken(fault::ONE_CONTEST.to_owned());
-        return Err(ExportFault::whole(format, what));
+        return Err(ExportFault::of_file(format, what));
     }
     consistency::check(publication, format)?;
     let publication = contents(format, publication)?;

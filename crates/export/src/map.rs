@@ -25,14 +25,17 @@ static STATES: LazyLock<Vec<State>> = LazyLock::new(|| {
         serde_json::from_str(include_str!("gen/counties.json")).unwrap_or_default();
     let states = list.into_iter().map(|(name, counties)| State {
         name,
-        codes: (counties.into_iter().map(|(code, name)| (key(&name), code))).collect(),
+        codes: (counties
+            .into_iter()
+            .map(|(code, name)| (name_key(&name), code)))
+        .collect(),
     });
     states.collect()
 });
 
 struct State {
     name: String,
-    /// The counties' FIPS codes, by the [`key`] of their names.
+    /// The counties' FIPS codes, by the [`name_key`] of their names.
     codes: BTreeMap<String, String>,
 }
 
@@ -72,30 +75,38 @@ pub enum NoMap {
 impl Map {
     /// The map for the counties that have precincts.
     pub fn of(roster: &Roster) -> Result<Self, NoMap> {
-        let used: BTreeSet<&CountyId> = roster.precincts().filter_map(|it| it.county()).collect();
-        let counties: Vec<&County> = used.iter().filter_map(|id| roster.county(id)).collect();
+        let county_ids: BTreeSet<&CountyId> =
+            roster.precincts().filter_map(|it| it.county()).collect();
+        let counties: Vec<&County> = county_ids
+            .iter()
+            .filter_map(|id| roster.county(id))
+            .collect();
         if counties.len() < 2 {
             return Err(NoMap::OneCounty);
         }
         let county_keys: Vec<CountyKey> = counties.iter().map(|it| CountyKey::new(it)).collect();
-        let match_count =
-            |state: &State| county_keys.iter().filter_map(|it| state.code(it)).count();
+        let match_count = |state: &State| {
+            county_keys
+                .iter()
+                .filter_map(|it| state.fips_code(it))
+                .count()
+        };
         let best_count = STATES.iter().map(match_count).max().unwrap_or(0);
-        let best: Vec<&'static State> = STATES
+        let best_states: Vec<&'static State> = STATES
             .iter()
             .filter(|it| match_count(it) == best_count)
             .collect();
-        let state = match best[..] {
+        let state = match best_states[..] {
             [state] if best_count > counties.len() / 2 => state,
             _ if best_count == counties.len() => {
-                let names = best.iter().map(|it| it.name.as_str());
+                let names = best_states.iter().map(|it| it.name.as_str());
                 return Err(NoMap::SeveralStates(names.collect()));
             }
             _ => return Err(NoMap::NoState),
         };
         let (mut outlines, mut names) = (BTreeMap::new(), Vec::new());
         for (county, county_key) in counties.iter().zip(&county_keys) {
-            match state.code(county_key) {
+            match state.fips_code(county_key) {
                 None => names.push(county.name.clone()),
                 Some(code) if outlines.values().any(|other| *other == code) => {
                     return Err(NoMap::Divided(county.name.clone()));
@@ -124,46 +135,46 @@ impl Map {
 
 /// What identifies a county of the roster.
 enum CountyKey {
-    Code(String),
+    Fips(String),
     /// The keys that its name may have in the Census Bureau's list, the likeliest first.
-    Keys(Vec<String>),
+    Names(Vec<String>),
 }
 
 impl CountyKey {
     fn new(county: &County) -> Self {
         let name = county.whole_name();
-        let is_code = |word: &&str| {
+        let is_fips = |word: &&str| {
             // Spreadsheets drop the leading zero.
             (4..=5).contains(&word.len()) && word.bytes().all(|it| it.is_ascii_digit())
         };
         let mut words = std::iter::once(county.id.as_str()).chain(name.split_whitespace());
-        if let Some(code) = words.find(is_code) {
-            return Self::Code(format!("{code:0>5}"));
+        if let Some(code) = words.find(is_fips) {
+            return Self::Fips(format!("{code:0>5}"));
         }
-        let name_key = key(name);
-        let bare = COUNTY_SUFFIXES
+        let name_key = name_key(name);
+        let bare_names = COUNTY_SUFFIXES
             .iter()
-            .filter_map(|kind| name_key.strip_suffix(kind));
+            .filter_map(|suffix| name_key.strip_suffix(suffix));
         let city = name_key.strip_prefix("cityof").unwrap_or(&name_key);
         let keys = std::iter::once(name_key.as_str())
-            .chain(bare)
+            .chain(bare_names)
             .map(str::to_owned);
-        Self::Keys(keys.chain([format!("{city}city")]).collect())
+        Self::Names(keys.chain([format!("{city}city")]).collect())
     }
 }
 
 impl State {
-    fn code(&self, county_key: &CountyKey) -> Option<&str> {
+    fn fips_code(&self, county_key: &CountyKey) -> Option<&str> {
         let code = match county_key {
-            CountyKey::Code(code) => self.codes.values().find(|it| *it == code),
-            CountyKey::Keys(keys) => keys.iter().find_map(|key| self.codes.get(key)),
+            CountyKey::Fips(code) => self.codes.values().find(|it| *it == code),
+            CountyKey::Names(keys) => keys.iter().find_map(|key| self.codes.get(key)),
         };
         code.map(String::as_str)
     }
 }
 
 /// A name without what lists write differently: case, accents, spaces, punctuation and `Saint`.
-fn key(name: &str) -> String {
+fn name_key(name: &str) -> String {
     let words = text::words(name);
     let words = words.iter().map(|word| match word.as_str() {
         "saint" => "st",

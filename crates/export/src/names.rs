@@ -23,16 +23,16 @@ pub fn as_text(text: &str) -> String {
 
 /// Puts `noun` before a name that a spreadsheet would turn into a number, date or time, such as `01`, `1-2` or `May 3`.
 pub fn as_name(noun: &str, name: &str) -> String {
-    const CONVERTED: &str = "e a p am pm sept january february march april may june july august september october \
+    const DATE_WORDS: &str = "e a p am pm sept january february march april may june july august september october \
         november december";
-    let is_converted = |word: &str| {
-        let mut known = CONVERTED.split(' ');
-        known.any(|it| it == word || (word.len() == 3 && it.starts_with(word)))
+    let is_date_word = |word: &str| {
+        let mut date_words = DATE_WORDS.split(' ');
+        date_words.any(|it| it == word || (word.len() == 3 && it.starts_with(word)))
     };
     let lower = name.to_lowercase();
     let mut words = lower.split(|ch: char| !ch.is_alphabetic());
     let has_digit = name.contains(|ch: char| ch.is_ascii_digit());
-    if has_digit && words.all(|word| word.is_empty() || is_converted(word)) {
+    if has_digit && words.all(|word| word.is_empty() || is_date_word(word)) {
         format!("{noun} {name}")
     } else {
         as_text(name)

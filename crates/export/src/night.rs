@@ -62,11 +62,11 @@ pub struct NightUnit {
 }
 
 impl Night {
-    /// The results with or without `units`. `None` before the first manifest.
+    /// The results with or without `with_units`. `None` before the first manifest.
     pub fn read<T: Tables>(
         view: &View<'_, T>,
         shown: Shown,
-        units: bool,
+        with_units: bool,
     ) -> Result<Option<Self>, Fault> {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
@@ -86,11 +86,11 @@ impl Night {
             results.push(released.results);
         }
         if shown == Shown::Everything {
-            let all = Basis::ALL.into_iter();
-            let all = all.filter_map(|basis| view.counted_results(basis).transpose());
-            results = all.collect::<Result<_, _>>()?;
+            let sums = Basis::ALL.into_iter();
+            let sums = sums.filter_map(|basis| view.counted_results(basis).transpose());
+            results = sums.collect::<Result<_, _>>()?;
         }
-        let units = if units {
+        let units = if with_units {
             let worth = Worth {
                 roster: Arc::clone(&roster),
                 rules: Arc::clone(&rules),
@@ -159,13 +159,13 @@ impl NightUnit {
         let may_show = shown == Shown::Everything || release == Release::Released;
         let sheet = unit_view.worksheet.zip(unit_view.recomputed);
         let figures = sheet.filter(|_| may_show).map(|(worksheet, recomputed)| {
-            let by_rules = worth.by_rules(&worksheet, &recomputed);
+            let recomputed_sheet = worth.by_rules(&worksheet, &recomputed);
             let rules = worth.rules.of_unit(&unit);
-            let worth_of =
+            let sdes_of =
                 |sheet| caucus::unit_sdes(&unit, sheet, &worth.totals, &worth.roster, rules);
             Box::new(Figures {
-                sde: worth_of(&worksheet),
-                recomputed_sde: worth_of(&by_rules),
+                sde: sdes_of(&worksheet),
+                recomputed_sde: sdes_of(&recomputed_sheet),
                 worksheet,
                 recomputed,
             })

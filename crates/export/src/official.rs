@@ -25,7 +25,7 @@ impl Official {
     ];
 
     /// `is_corrected` is `None` without a certification.
-    pub(crate) const fn of(is_corrected: Option<bool>, is_any_withheld: bool) -> Self {
+    pub(crate) const fn new(is_corrected: Option<bool>, is_any_withheld: bool) -> Self {
         match is_corrected {
             None => Self::Unofficial,
             Some(true) => Self::Corrected,

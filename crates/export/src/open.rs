@@ -26,11 +26,11 @@ struct OpenPrecinct {
 impl OpenPrecincts {
     /// Reads them from the view of the summary's contest.
     pub fn read<T: Tables>(view: &View<'_, T>, summary: &Summary) -> Result<Self, Fault> {
-        let listed = summary.open.iter();
-        let listed =
-            listed.filter_map(|(id, reason)| Some((summary.roster.unit(id)?.clone(), *reason)));
+        let open_units = summary.open.iter();
+        let open_units =
+            open_units.filter_map(|(id, reason)| Some((summary.roster.unit(id)?.clone(), *reason)));
         let mut open = BTreeMap::new();
-        for (unit, reason) in listed.chain(view.questioned_units()?) {
+        for (unit, reason) in open_units.chain(view.questioned_units()?) {
             if !open.contains_key(&unit.id) {
                 let is_shown = ![OpenReason::Missing, OpenReason::Unpublished].contains(&reason);
                 let sheet = is_shown
@@ -74,17 +74,17 @@ impl OpenPrecincts {
         })
     }
 
-    /// The outlook of each area. `others` are the contest's precincts; open ones among them are replaced.
+    /// The outlook of each area. `other_units` are the contest's precincts; open ones among them are replaced.
     pub fn prospects<'a>(
         &'a self,
         summary: &Summary,
-        others: impl Iterator<Item = UnitState<'a>>,
+        other_units: impl Iterator<Item = UnitState<'a>>,
     ) -> Result<Vec<Prospect>, Fault> {
-        let others = others.filter(|it| self.reason(&it.unit.id).is_none());
+        let other_units = other_units.filter(|it| self.reason(&it.unit.id).is_none());
         caucus::prospects(
             summary.rules(),
             &summary.roster,
-            others.chain(self.states()),
+            other_units.chain(self.states()),
         )
         .map_err(too_large)
     }
@@ -128,15 +128,15 @@ impl OpenPrecincts {
             return Ok(is_changeable);
         }
         // In a caucus any other sheet may lack a game of chance.
-        let mut others = Vec::new();
+        let mut other_units = Vec::new();
         for unit in summary
             .roster
             .precincts()
             .filter(|it| self.reason(&it.id).is_none())
         {
-            others.push((unit, sheet_of(view, summary, unit)?));
+            other_units.push((unit, sheet_of(view, summary, unit)?));
         }
-        states.extend(others.iter().map(|(unit, sheet)| UnitState {
+        states.extend(other_units.iter().map(|(unit, sheet)| UnitState {
             unit,
             worksheet: sheet.as_ref(),
             standing: Standing::Received,

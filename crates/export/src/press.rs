@@ -14,8 +14,8 @@ use std::collections::BTreeMap;
 
 use caucus::{Basis, Column, ColumnId, Group, GroupId, Rules, Standing, Unit};
 
-use crate::areas::{percent_rounded_down, rows};
-use crate::facts::decimal;
+use crate::areas::{area_rows, percent_rounded_down};
+use crate::facts::sde_decimal;
 use crate::names::{area_name, as_name, as_text};
 use crate::place::{PlaceId, area_of};
 use crate::publication::{Mode, Publication, Report, UnitRow};
@@ -32,8 +32,8 @@ const FIRST_HEADINGS: [&str; 6] = [
     "Precincts",
 ];
 const LAST_HEADINGS: [&str; 4] = ["Note", "Election", "Results", "As of"];
-const CONTEST: &str = "Contest";
-const AFTER_CONTEST: [&str; 6] = [
+const CONTEST_HEADING: &str = "Contest";
+const EXTRA_HEADINGS: [&str; 6] = [
     "Percent of precincts",
     "FIPS",
     "Outcome",
@@ -74,7 +74,7 @@ pub(crate) fn checked(
         return Err(PressFault::SeveralContests);
     }
     let bytes = write(publication, supplement)?;
-    check(publication, &bytes)?;
+    check_sums(publication, &bytes)?;
     Ok(bytes)
 }
 
@@ -83,12 +83,12 @@ fn write(publication: &Publication, supplement: &Supplement) -> Result<Vec<u8>, 
     let mut table = crate::csv_table();
     let headings = columns.iter().map(|column| column.heading.as_str());
     let headings = FIRST_HEADINGS.into_iter().chain(headings);
-    let contest = publication.rules.contest().map(|_| CONTEST);
+    let contest = publication.rules.contest().map(|_| CONTEST_HEADING);
     table.write_record(
         headings
             .chain(LAST_HEADINGS)
             .chain(contest)
-            .chain(AFTER_CONTEST),
+            .chain(EXTRA_HEADINGS),
     )?;
     let units: Vec<UnitWithRow<'_>> = publication.precincts().collect();
     let mut areas: BTreeMap<(&str, PlaceId<'_>), Vec<UnitWithRow<'_>>> = BTreeMap::new();
@@ -97,22 +97,22 @@ fn write(publication: &Publication, supplement: &Supplement) -> Result<Vec<u8>, 
         let name = area_name(&publication.roster, &publication.rules, unit);
         areas.entry((name, place)).or_default().push((unit, row));
     }
-    let edition: Vec<String> = edition(publication).collect();
-    let mut put = |cells: Vec<String>, place: PlaceId<'_>, units: &[UnitWithRow<'_>]| {
-        let last = after_contest(publication, supplement, place, units);
-        table.write_record(cells.iter().chain(&edition).chain(&last))
+    let edition_cells: Vec<String> = edition_cells(publication).collect();
+    let mut write_row = |cells: Vec<String>, place: PlaceId<'_>, units: &[UnitWithRow<'_>]| {
+        let extra = extra_cells(publication, supplement, place, units);
+        table.write_record(cells.iter().chain(&edition_cells).chain(&extra))
     };
-    put(
+    write_row(
         area_row(publication, &columns, ("", PlaceId::STATE), &units),
         PlaceId::STATE,
         &units,
     )?;
     for (area, units) in &areas {
-        put(area_row(publication, &columns, *area, units), area.1, units)?;
+        write_row(area_row(publication, &columns, *area, units), area.1, units)?;
     }
     for ((name, place), units) in &areas {
         for unit in units {
-            put(
+            write_row(
                 unit_row(&publication.rules, &columns, name, *unit),
                 *place,
                 &[*unit],
@@ -126,14 +126,14 @@ fn write(publication: &Publication, supplement: &Supplement) -> Result<Vec<u8>, 
 }
 
 /// The last cells of a row about these precincts of the state or a county.
-fn after_contest(
+fn extra_cells(
     publication: &Publication,
     supplement: &Supplement,
     place: PlaceId<'_>,
     units: &[UnitWithRow<'_>],
 ) -> Vec<String> {
     let published = units.iter().filter(|(_, it)| it.report.figures().is_some());
-    let [part, all] =
+    let [included, total] =
         [published.count(), units.len()].map(|it| u64::try_from(it).unwrap_or(u64::MAX));
     let outcome = (place == PlaceId::STATE).then(|| supplement.outcome_cells(&publication.rules));
     let [text, elected, passed, is_final] = outcome.unwrap_or_default();
@@ -141,7 +141,7 @@ fn after_contest(
         [passed, is_final].map(|it| it.replace("true", "Yes").replace("false", "No"));
     let fips = supplement.fips(place).unwrap_or_default().to_owned();
     vec![
-        percent_rounded_down(part, all),
+        percent_rounded_down(included, total),
         fips,
         as_text(&text),
         as_text(&elected),
@@ -153,10 +153,10 @@ fn after_contest(
 /// The room's columns, then one column after the other for all groups. The figures that rank the groups come first.
 fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
     let (rules, form) = (&publication.rules, publication.rules.form());
-    let named = |column: &Column| (column.id, column.name.clone());
+    let id_and_name = |column: &Column| (column.id, column.name.clone());
     let ranking = match rules.award() {
         Some(_) => Some((ColumnId::SDE, "State delegates".to_owned())),
-        None if form.result().columns().count() > 1 => Some((TOTAL, "Total".to_owned())),
+        None if form.result().columns().count() > 1 => Some((TOTAL_COLUMN, "Total".to_owned())),
         None => None,
     };
     let room = form.room().iter().map(|column| FigureColumn {
@@ -166,7 +166,9 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
     });
     let name =
         |group: &Group| caucus::marked_name(&group.name, publication.withdrawn.contains(&group.id));
-    let columns = ranking.into_iter().chain(form.columns().iter().map(named));
+    let columns = ranking
+        .into_iter()
+        .chain(form.columns().iter().map(id_and_name));
     let group_columns = columns.flat_map(|(column, title)| {
         rules.groups().iter().map(move |group| FigureColumn {
             heading: as_text(&format!("{}, {title}", name(group))),
@@ -178,7 +180,7 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
 }
 
 /// Stands for the sum that ranks the groups of a count. A count has no equivalents, so their id is free.
-const TOTAL: ColumnId = ColumnId::SDE;
+const TOTAL_COLUMN: ColumnId = ColumnId::SDE;
 
 fn area_row(
     publication: &Publication,
@@ -191,14 +193,14 @@ fn area_row(
     let impossible = published
         .clone()
         .filter(|(unit, it)| is_impossible(unit, it));
-    let sums = rows(publication, Basis::Reported, place);
+    let sums = area_rows(publication, Basis::Reported, place);
     let sums = sums.filter(|_| published.clone().next().is_some());
     let is_split = units.iter().any(|(unit, _)| rules.is_split_in(unit));
     let is_of_contest = |column| !is_split || rules.has_total_of(column);
     let figures = columns.iter().map(|FigureColumn { column, group, .. }| {
         let row = sums.and_then(|sums| sums.iter().find(|row| row.group.as_ref() == *group));
         match (row, group) {
-            (Some(row), Some(_)) if *column == TOTAL && rules.award().is_none() => {
+            (Some(row), Some(_)) if *column == TOTAL_COLUMN && rules.award().is_none() => {
                 row.of(rules, rules.form().result()).to_string()
             }
             (Some(row), Some(_)) => {
@@ -225,13 +227,13 @@ fn area_row(
         "County"
     };
     let counts = [published.clone().count(), units.len()].map(|count| count.to_string());
-    let first = [
+    let first_cells = [
         level.to_owned(),
         as_name("County", name),
         String::new(),
         String::new(),
     ];
-    let cells = first.into_iter().chain(counts).chain(figures);
+    let cells = first_cells.into_iter().chain(counts).chain(figures);
     cells.chain([note]).collect()
 }
 
@@ -261,8 +263,8 @@ fn unit_row(
     let shown = row.report.figures();
     let figures = columns.iter().map(|column| match (shown, column.group) {
         (None, _) => String::new(),
-        (Some(it), Some(group)) if column.column == TOTAL => match rules.award() {
-            Some(_) => decimal(&it.sde, group),
+        (Some(it), Some(group)) if column.column == TOTAL_COLUMN => match rules.award() {
+            Some(_) => sde_decimal(&it.sde, group),
             None => it
                 .worksheet
                 .of_group(rules.form().result(), group)
@@ -276,7 +278,7 @@ fn unit_row(
     } else {
         ""
     };
-    let first = [
+    let first_cells = [
         "Precinct".to_owned(),
         as_name("County", area),
         as_name("Precinct", &unit.name),
@@ -284,7 +286,7 @@ fn unit_row(
         u8::from(shown.is_some()).to_string(),
         "1".to_owned(),
     ];
-    let cells = first.into_iter().chain(figures);
+    let cells = first_cells.into_iter().chain(figures);
     cells.chain([note.to_owned()]).collect()
 }
 
@@ -295,7 +297,7 @@ fn is_impossible(unit: &Unit, row: &UnitRow) -> bool {
 }
 
 /// The cells that every row repeats, so that a row that was copied still says what it is.
-fn edition(publication: &Publication) -> impl Iterator<Item = String> {
+fn edition_cells(publication: &Publication) -> impl Iterator<Item = String> {
     let status = match publication.mode {
         Mode::Rehearsal => "Rehearsal: do not publish".to_owned(),
         Mode::Live => publication.official().to_string(),
@@ -307,21 +309,21 @@ fn edition(publication: &Publication) -> impl Iterator<Item = String> {
         publication.generated.to_string(),
     ]
     .into_iter()
-    .chain(contest.map(|contest| as_name(CONTEST, &contest.name)))
+    .chain(contest.map(|contest| as_name(CONTEST_HEADING, &contest.name)))
 }
 
 /// Adds up every column of whole numbers, for each level of rows. Each sum must be that of the published sheets.
-fn check(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault> {
+fn check_sums(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault> {
     let mut table = csv::Reader::from_reader(bytes);
     let headings = table.headers()?.clone();
     let records: Vec<csv::StringRecord> = table.records().collect::<Result<_, _>>()?;
     if let Some(contest) = publication.rules.contest() {
-        let name = as_name(CONTEST, &contest.name);
+        let name = as_name(CONTEST_HEADING, &contest.name);
         if records
             .iter()
-            .any(|it| it.iter().nth_back(AFTER_CONTEST.len()) != Some(&name))
+            .any(|it| it.iter().nth_back(EXTRA_HEADINGS.len()) != Some(&name))
         {
-            return Err(PressFault::Differs(CONTEST.to_owned()));
+            return Err(PressFault::Differs(CONTEST_HEADING.to_owned()));
         }
     }
     let sheets = publication
@@ -333,7 +335,7 @@ fn check(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault> {
         heading,
         column,
         group,
-    } in columns.iter().filter(|it| it.column != TOTAL)
+    } in columns.iter().filter(|it| it.column != TOTAL_COLUMN)
     {
         let differs = || PressFault::Differs(heading.clone());
         let index = headings

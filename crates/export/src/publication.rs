@@ -218,7 +218,7 @@ impl Publication {
     pub fn official(&self) -> Official {
         let mut rows = self.precincts().map(|(_, row)| row.report.published());
         let is_any_withheld = rows.any(|it| it == Published::Withheld);
-        Official::of(self.certified.map(|it| it.is_corrected), is_any_withheld)
+        Official::new(self.certified.map(|it| it.is_corrected), is_any_withheld)
     }
 
     /// The same, as data files state it.
@@ -241,12 +241,17 @@ impl Publication {
     }
 
     /// The rows of the units that have this part of the rules on their sheet.
-    pub(crate) fn units_of<'a>(&'a self, part: &'a Rules) -> impl Iterator<Item = &'a UnitRow> {
-        let contest = part.contest().filter(|_| self.rules.has_contests());
-        let listed = self.unit_rows().filter(move |(unit, _)| {
+    pub(crate) fn units_of<'a>(
+        &'a self,
+        contest_rules: &'a Rules,
+    ) -> impl Iterator<Item = &'a UnitRow> {
+        let contest = contest_rules
+            .contest()
+            .filter(|_| self.rules.has_contests());
+        let units = self.unit_rows().filter(move |(unit, _)| {
             contest.is_none_or(|contest| self.rules.of_unit(unit).part(contest.id).is_some())
         });
-        listed.map(|(_, row)| row)
+        units.map(|(_, row)| row)
     }
 
     /// The units with their rows, ascending by id.
@@ -257,8 +262,8 @@ impl Publication {
 
     /// The same without the test line.
     pub(crate) fn precincts(&self) -> impl Iterator<Item = (&Unit, &UnitRow)> {
-        let listed = self.unit_rows();
-        listed.filter(|(unit, _)| !self.roster.is_test_line(unit))
+        let units = self.unit_rows();
+        units.filter(|(unit, _)| !self.roster.is_test_line(unit))
     }
 }
 

@@ -14,7 +14,7 @@ use crate::official::Official;
 use crate::progress::Progress;
 
 /// What a report adds to each group's total, and its sheet.
-type Worth = (BTreeMap<GroupId, Sde>, Worksheet);
+type ValuedSheet = (BTreeMap<GroupId, Sde>, Worksheet);
 
 /// The summary of one contest, or of a whole election.
 #[derive(Debug, Clone, PartialEq)]
@@ -27,7 +27,7 @@ pub struct Summary {
     results: Option<Results>,
     withdrawn: Vec<GroupId>,
     /// The precincts in the sums that are in doubt, with their worth.
-    impossible: Vec<(Unit, Worth)>,
+    doubted_units: Vec<(Unit, ValuedSheet)>,
     official: Official,
     progress: Progress,
 }
@@ -47,7 +47,7 @@ impl Summary {
             return Ok(Vec::new());
         };
         let (units, contests) = (precincts(view, &roster)?, view.contests()?);
-        let summaries = contests.iter().map(|part| Self::of(part, shown, &units));
+        let summaries = contests.iter().map(|view| Self::of(view, shown, &units));
         summaries.filter_map(Result::transpose).collect()
     }
 
@@ -68,7 +68,7 @@ impl Summary {
             Shown::Released if view.is_embargoed()? => None,
             Shown::Released => view.released_results(Basis::Reported)?.map(|it| it.results),
         };
-        let (mut progress, mut impossible, mut open) =
+        let (mut progress, mut doubted_units, mut open) =
             (Progress::default(), Vec::new(), Vec::new());
         for summary in contest_units.clone() {
             let is_shown = shown == Shown::Everything || summary.release == Release::Released;
@@ -79,8 +79,8 @@ impl Summary {
             let is_doubted =
                 may_be_doubted && results.is_some() && view.is_in_doubt(summary.unit)?;
             if is_doubted {
-                let worth = worth(view, summary.unit, &roster, &rules)?;
-                impossible.extend(worth.map(|worth| (summary.unit.clone(), worth)));
+                let sheet = valued_sheet(view, summary.unit, &roster, &rules)?;
+                doubted_units.extend(sheet.map(|it| (summary.unit.clone(), it)));
             }
             let reason = match summary.standing {
                 Standing::Silent => OpenReason::Missing,
@@ -93,7 +93,7 @@ impl Summary {
         let mut reported = contest_units.filter(|it| it.standing != Standing::Silent);
         let is_corrected = view.certification()?.map(|it| it.is_corrected);
         Ok(Some(Self {
-            official: Official::of(
+            official: Official::new(
                 is_corrected,
                 reported.any(|it| it.release == Release::Withheld),
             ),
@@ -102,7 +102,7 @@ impl Summary {
             roster,
             open,
             results,
-            impossible,
+            doubted_units,
             progress,
         }))
     }
@@ -133,7 +133,7 @@ impl Summary {
             (&self.rules, &self.roster),
             self.results()?,
             &self.withdrawn,
-            self.doubted(),
+            self.doubted_sheets(),
         )?;
         Some(ranking.omitting_reports(self.progress.unpublished > 0))
     }
@@ -154,13 +154,13 @@ impl Summary {
 
     /// The ranking in a county.
     pub fn of_county(&self, id: &CountyId) -> Option<Ranking> {
-        let is_inside = |unit: &Unit| is_in(unit, "precinct", id.as_str());
+        let is_inside = |unit: &Unit| is_in_area(unit, "precinct", id.as_str());
         self.rank(self.results()?.counties.get(id), is_inside)
     }
 
     /// The ranking in a pool of satellites.
     pub fn of_pool(&self, id: &PoolId) -> Option<Ranking> {
-        let is_inside = |unit: &Unit| is_in(unit, "satellite", id.as_str());
+        let is_inside = |unit: &Unit| is_in_area(unit, "satellite", id.as_str());
         self.rank(self.results()?.pools.get(id), is_inside)
     }
 
@@ -174,16 +174,16 @@ impl Summary {
         let ranking = ranking.omitting_reports(self.progress.unpublished > 0);
         Some(ranking.doubting_sheets(
             &self.rules,
-            self.doubted().filter(|(unit, ..)| is_inside(unit)),
+            self.doubted_sheets().filter(|(unit, ..)| is_inside(unit)),
         ))
     }
 
-    fn doubted(
+    fn doubted_sheets(
         &self,
     ) -> impl Iterator<Item = (&Unit, &BTreeMap<GroupId, Sde>, &Worksheet)> + Clone {
-        self.impossible
+        self.doubted_units
             .iter()
-            .map(|(unit, (worth, sheet))| (unit, worth, sheet))
+            .map(|(unit, (sdes, sheet))| (unit, sdes, sheet))
     }
 }
 
@@ -197,19 +197,19 @@ pub fn precincts<'r, T: Tables>(
     Ok(units)
 }
 
-fn is_in(unit: &Unit, kind: &str, area: &str) -> bool {
+fn is_in_area(unit: &Unit, kind: &str, area: &str) -> bool {
     (unit.kind.as_str(), unit.kind.area()) == (kind, area)
 }
 
 /// The worth of a unit's current report.
-fn worth<T: Tables>(
+fn valued_sheet<T: Tables>(
     view: &View<'_, T>,
     unit: &Unit,
     roster: &Roster,
-    part: &Rules,
-) -> Result<Option<Worth>, Fault> {
+    rules: &Rules,
+) -> Result<Option<ValuedSheet>, Fault> {
     let sheet = view.head(&unit.id)?.map(|head| view.figures_of(&head));
-    let sheet = sheet.transpose()?.flatten().and_then(|it| it.part(part));
+    let sheet = sheet.transpose()?.flatten().and_then(|it| it.part(rules));
     // Only a satellite's worth depends on other units.
     let totals = match unit.kind {
         caucus::Kind::Precinct { .. } => caucus::Totals::default(),
@@ -217,7 +217,7 @@ fn worth<T: Tables>(
     };
     Ok(sheet.map(|sheet| {
         (
-            caucus::unit_sdes(unit, &sheet, &totals, roster, part),
+            caucus::unit_sdes(unit, &sheet, &totals, roster, rules),
             sheet,
         )
     }))

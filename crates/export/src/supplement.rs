@@ -25,14 +25,14 @@ impl Supplement {
         })
     }
 
-    pub(crate) fn outcome(&self, part: &Rules) -> Option<&Announcement> {
-        let contest = part.contest().map(|it| it.id);
+    pub(crate) fn outcome(&self, rules: &Rules) -> Option<&Announcement> {
+        let contest = rules.contest().map(|it| it.id);
         self.outcomes.iter().find(|it| it.contest == contest)
     }
 
     /// The cells of a table about the outcome: its words, the elected, whether it has passed, and whether it is final.
-    pub(crate) fn outcome_cells(&self, part: &Rules) -> [String; 4] {
-        self.outcome(part).map_or_else(Default::default, |it| {
+    pub(crate) fn outcome_cells(&self, rules: &Rules) -> [String; 4] {
+        self.outcome(rules).map_or_else(Default::default, |it| {
             let passed = it.passed.map(|passed| passed.to_string());
             [
                 it.text(),
@@ -44,13 +44,13 @@ impl Supplement {
     }
 
     /// The ids that a contest's elected have in `rules`, if the outcome is certified.
-    pub(crate) fn final_winners(&self, rules: &Rules, part: &Rules) -> Vec<GroupId> {
-        let outcome = self.outcome(part).filter(|it| it.is_certified);
+    pub(crate) fn final_winners(&self, rules: &Rules, contest_rules: &Rules) -> Vec<GroupId> {
+        let outcome = self.outcome(contest_rules).filter(|it| it.is_certified);
         let ids = outcome.iter().flat_map(|it| &it.elected);
         let ids = ids.filter_map(|id| GroupId::parse(id).ok());
         ids.map(|id| {
             if rules.has_contests() {
-                part.whole_group(&id)
+                contest_rules.whole_group(&id)
             } else {
                 id
             }

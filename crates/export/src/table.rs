@@ -30,7 +30,7 @@ pub(crate) fn read(
     let unreadable = |error: csv::Error| ExportFault::unreadable(format, &error);
     let unexpected = |written: &str| {
         let written = written.to_owned();
-        ExportFault::whole(format, Difference::Stranger { written })
+        ExportFault::of_file(format, Difference::Stranger { written })
     };
     let mut table = csv::Reader::from_reader(bytes);
     let header = table.headers().map_err(unreadable)?.clone();
@@ -41,7 +41,7 @@ pub(crate) fn read(
     let keys = keys.map(|name| header.iter().position(|heading| heading == name));
     let mut record = csv::StringRecord::new();
     while table.read_record(&mut record).map_err(unreadable)? {
-        let [unit, level, place, basis, group, set, figure] = keys.map(|column| {
+        let [unit, level, place, basis, group, column_id, figure] = keys.map(|column| {
             column
                 .and_then(|column| record.get(column))
                 .unwrap_or_default()
@@ -53,12 +53,12 @@ pub(crate) fn read(
         for (heading, text) in headings.iter().zip(&record) {
             heading.check_fact(expected, place, text, !unit.is_empty())?;
         }
-        let column = match (basis, group, set) {
+        let column = match (basis, group, column_id) {
             ("", "", "") if figure.is_empty() => continue,
             ("recomputed", "", "undecided") => Column::Fact(Fact::Undecided),
             _ => Column::Cell(
                 Basis::parse(basis).ok_or_else(|| unexpected(basis))?,
-                ColumnId::parse(set).ok_or_else(|| unexpected(set))?,
+                ColumnId::parse(column_id).ok_or_else(|| unexpected(column_id))?,
                 group,
             ),
         };
@@ -90,7 +90,7 @@ impl Heading<'_> {
             Self::Whole(fact) => (PlaceId::WHOLE, Column::Fact(fact)),
             Self::Fact(Fact::Level) if place.level == Level::National => return Ok(()),
             Self::Fact(fact) => (place, Column::Fact(fact)),
-            Self::Figure(basis, set, group) => (place, Column::Cell(basis, set, group)),
+            Self::Figure(basis, column_id, group) => (place, Column::Cell(basis, column_id, group)),
         };
         let check_fact = |text| {
             if is_wide && place != PlaceId::WHOLE {
@@ -126,8 +126,8 @@ fn heading(text: &str) -> Option<Heading<'_>> {
             let (group, figure) = text.split_once(' ').unwrap_or(("", text));
             let recomputed = figure.strip_prefix("recomputed ");
             let basis = recomputed.map_or(Basis::Reported, |_| Basis::Recomputed);
-            let set = ColumnId::parse(recomputed.unwrap_or(figure))?;
-            Some(Heading::Figure(basis, set, group))
+            let column_id = ColumnId::parse(recomputed.unwrap_or(figure))?;
+            Some(Heading::Figure(basis, column_id, group))
         }
     }
 }

@@ -25,9 +25,9 @@ use std::borrow::Cow;
 use caucus::{Basis, DistrictId, GroupId, Rules};
 use serde::Serialize;
 
-use crate::areas::{Area, areas, rows};
+use crate::areas::{Area, area_rows, areas};
 use crate::cells::{Cell, area_cells, unit_cells};
-use crate::facts::{certified_at, joined};
+use crate::facts::{certified_at, join_words};
 use crate::names::as_text;
 use crate::place::{PlaceId, area_of};
 use crate::publication::{Figures, Publication};
@@ -100,7 +100,7 @@ pub(crate) fn write(
         );
         let mut figures = Vec::new();
         for basis in Basis::ALL {
-            for row in rows(publication, basis, area.place).unwrap_or_default() {
+            for row in area_rows(publication, basis, area.place).unwrap_or_default() {
                 let group = row.group.as_ref().map_or("", GroupId::as_str);
                 figures.extend(group_figures(
                     group,
@@ -124,8 +124,8 @@ pub(crate) fn write(
             within: unit.kind.area(),
             published: unit_row.report.published().as_str(),
             standing: unit_row.standing.as_str(),
-            marks: joined(&unit_row.marks),
-            findings: joined(&unit_row.findings),
+            marks: join_words(&unit_row.marks),
+            findings: join_words(&unit_row.findings),
             seq: head.map(|head| head.seq),
             leaf: head.map(|head| head.leaf.get()),
             leaf_hash: head.map(|head| head.hash.to_hex()).unwrap_or_default(),
@@ -137,8 +137,8 @@ pub(crate) fn write(
         let figures = figures.map(|figures| sheet_figures(&publication.rules, figures));
         write_rows(&mut table, row, figures.unwrap_or_default())?;
     }
-    let written = table.into_inner();
-    written.map_err(|error| error.into_error().into())
+    let bytes = table.into_inner();
+    bytes.map_err(|error| error.into_error().into())
 }
 
 /// A row with the facts about an area.
@@ -164,7 +164,7 @@ fn area_row<'a>(
         outcome_passed,
         outcome_final,
         name: as_text(area.name),
-        within: area.within.map_or("", DistrictId::as_str),
+        within: area.district.map_or("", DistrictId::as_str),
         units: Some(area.counts.units),
         reported: Some(area.counts.reported),
         verified: Some(area.counts.verified),

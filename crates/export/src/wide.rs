@@ -16,7 +16,7 @@
 use caucus::{Column, Rules, Unit};
 
 use crate::cells::unit_cells;
-use crate::facts::{Fact, certified_at, joined};
+use crate::facts::{Fact, certified_at, join_words};
 use crate::place::area_of;
 use crate::publication::{Figures, Publication, UnitRow};
 use crate::supplement::Supplement;
@@ -60,7 +60,9 @@ pub(crate) fn write(
             Some(figures) => figure_cells(rules, figures),
             None => vec![String::new(); headings.len()],
         };
-        let cells = facts(publication, unit, row).into_iter().chain(figures);
+        let cells = unit_facts(publication, unit, row)
+            .into_iter()
+            .chain(figures);
         let test_line = publication.roster.is_test_line(unit).then_some("true");
         let location =
             [test_line, supplement.fips(area_of(unit))].map(|it| it.unwrap_or_default().to_owned());
@@ -105,7 +107,7 @@ fn figure_cells(rules: &Rules, figures: &Figures) -> Vec<String> {
         .collect()
 }
 
-fn facts(publication: &Publication, unit: &Unit, row: &UnitRow) -> [String; 14] {
+fn unit_facts(publication: &Publication, unit: &Unit, row: &UnitRow) -> [String; 14] {
     let head = row.report.head();
     [
         publication.election.to_string(),
@@ -117,8 +119,8 @@ fn facts(publication: &Publication, unit: &Unit, row: &UnitRow) -> [String; 14] 
         unit.kind.area().to_owned(),
         row.report.published().to_string(),
         row.standing.to_string(),
-        joined(&row.marks),
-        joined(&row.findings),
+        join_words(&row.marks),
+        join_words(&row.findings),
         head.map(|head| head.seq.to_string()).unwrap_or_default(),
         head.map(|head| head.leaf.to_string()).unwrap_or_default(),
         head.map(|head| head.hash.to_hex()).unwrap_or_default(),

@@ -20,8 +20,8 @@ pub(crate) fn is_canary_report<T: Tables>(
         return Ok(false);
     };
     let county = rows::COUNTIES.get(tables, county)?;
-    let is_worthless = county.is_some_and(|county| county.ratio().0 == 0);
-    Ok(is_worthless && (unit.id.is_canary() || worksheet.is_zero()))
+    let has_no_weight = county.is_some_and(|county| county.ratio().0 == 0);
+    Ok(has_no_weight && (unit.id.is_canary() || worksheet.is_zero()))
 }
 
 /// Refuses a sheet unless it has exactly the cells of its unit. Only whole rows of added groups may be missing.
@@ -31,17 +31,17 @@ pub(crate) fn check_cells<T: Tables, N: Clone + Default>(
     unit: &UnitId,
     worksheet: &Worksheet<N>,
 ) -> Result<(), ApplyError> {
-    let rules = rows::rules_of(tables, rules, unit)?;
+    let rules = rows::unit_rules(tables, rules, unit)?;
     if worksheet.lists_cells_of(rules) {
         return Ok(());
     }
-    let mut subjects = Vec::new();
+    let mut edit_subjects = Vec::new();
     for (index, _) in rows::AMENDMENTS.get(tables)?.unwrap_or_default() {
-        if let Leaf::Amend(amend) = &*rows::content(tables, index)? {
-            subjects.extend(amend.edits.iter().map(|edit| edit.subject().clone()));
+        if let Leaf::Amend(amend) = &*rows::parsed_leaf(tables, index)? {
+            edit_subjects.extend(amend.edits.iter().map(|edit| edit.subject().clone()));
         }
     }
-    let was_added = |id: &GroupId| subjects.contains(&EditSubject::NewGroup(id.clone()));
+    let was_added = |id: &GroupId| edit_subjects.contains(&EditSubject::NewGroup(id.clone()));
     if worksheet.missing_groups(rules).into_iter().all(was_added)
         && worksheet.clone().completed(rules).lists_cells_of(rules)
     {

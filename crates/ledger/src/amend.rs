@@ -13,10 +13,10 @@ use receipt::leaf::{Amend, Leaf};
 use crate::added_groups::is_canary_report;
 use crate::apply_error::ApplyError;
 use crate::assess::sums::{self, CountedHead};
-use crate::codec::Bytes;
+use crate::codec::RawBytes;
 use crate::draft::Draft;
 use crate::examined::Examined;
-use crate::intake::{self, Admission, Authentic};
+use crate::intake::{self, Admission, AuthenticAct};
 use crate::outcome::Outcome;
 use crate::roster::bad_amendment;
 use crate::rows;
@@ -26,7 +26,7 @@ use crate::view::View;
 /// Applies all edits of an amendment. It writes nothing before its last refusal.
 pub(crate) fn record<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     amend: &Amend,
 ) -> Result<Outcome, ApplyError> {
     let mut amendments = rows::AMENDMENTS.get(draft)?.unwrap_or_default();
@@ -40,30 +40,30 @@ pub(crate) fn record<T: Tables>(
     let old_rules = view.rules()?.ok_or(Refusal::NoManifest)?;
     let mut roster = view.roster()?.ok_or(Refusal::NoManifest)?;
     let (mut rules, mut edits) = (old_rules.clone(), view.edits()?);
-    let mut replaced = Vec::new();
+    let mut old_texts = Vec::new();
     for edit in &amend.edits {
-        let applied = edit
+        let applied_edit = edit
             .apply(&mut rules, &mut roster, &edits)
             .map_err(bad_amendment)?;
-        replaced.push(applied.before.clone());
-        edits.push(applied);
+        old_texts.push(applied_edit.before.clone());
+        edits.push(applied_edit);
     }
     if rules.groups().len() != old_rules.groups().len() {
         widen_sums(draft, &roster, &old_rules, &rules)?;
     }
 
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     let file = rules.to_string().into_bytes();
     let hash = merkle::sha256(&file);
-    draft.put(rows::FILES, &hash, Bytes(file));
+    draft.put(rows::FILES, &hash, RawBytes(file));
     draft.set(rows::RULES, hash);
     for edit in &amend.edits {
         write_renamed_row(draft, &roster, edit);
     }
-    amendments.push((leaf.index, replaced));
+    amendments.push((leaf.index, old_texts));
     draft.set(rows::AMENDMENTS, amendments);
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 /// Records the amendments among the files of a recovering manifest, directly after it. A report between the two could
@@ -71,10 +71,10 @@ pub(crate) fn record<T: Tables>(
 pub(crate) fn restore<T: Tables>(draft: &mut Draft<'_, T>, files: &[Vec<u8>]) -> Result<(), Fault> {
     for file in files.iter().filter(|file| Amend::begins(file)) {
         let examined = Examined::from_cache(&*draft, file);
-        if let Admission::Authentic(authentic) = intake::admit(&*draft, examined)?
-            && let Leaf::Amend(amend) = &*authentic.leaf
+        if let Admission::Authentic(act) = intake::admit(&*draft, examined)?
+            && let Leaf::Amend(amend) = &*act.leaf
             && let Err(ApplyError::Fault(fault)) =
-                intake::check_id(draft, &authentic).and_then(|()| record(draft, &authentic, amend))
+                intake::check_id(draft, &act).and_then(|()| record(draft, &act, amend))
         {
             return Err(fault);
         }
@@ -104,7 +104,7 @@ fn widen_sums<T: Tables>(
     old_rules: &Rules,
     rules: &Rules,
 ) -> Result<(), ApplyError> {
-    if rows::CLOSED.get(draft)?.is_some() {
+    if rows::FIRST_CLOSE.get(draft)?.is_some() {
         return Err(bad_amendment(
             "the night is closed, so no candidate can be added",
         ));
@@ -129,10 +129,10 @@ fn widen_sums<T: Tables>(
             standing: *standing,
         });
     for head in heads.clone() {
-        sums::move_unit(draft, old_rules, Some(head), None)?;
+        sums::replace_unit(draft, old_rules, Some(head), None)?;
     }
     for head in heads {
-        sums::move_unit(draft, rules, None, Some(head))?;
+        sums::replace_unit(draft, rules, None, Some(head))?;
     }
     Ok(())
 }

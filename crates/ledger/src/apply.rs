@@ -10,7 +10,7 @@ use crate::changes::Changes;
 use crate::command::{Act, Command, UnixMillis};
 use crate::draft::Draft;
 use crate::examined::Examined;
-use crate::intake::{self, Admission, Authentic};
+use crate::intake::{self, Admission, AuthenticAct};
 use crate::outcome::Outcome;
 use crate::rows::{self, CountKind, Release};
 use crate::tables::{Fault, Tables};
@@ -41,7 +41,7 @@ pub fn screen<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outcome
     let examined = Examined::from_cache(tables, command.note_bytes());
     Ok(match intake::admit(tables, examined)? {
         Admission::Authentic(_) => None,
-        Admission::Settled(outcome) => Some(outcome),
+        Admission::Decided(outcome) => Some(outcome),
     })
 }
 
@@ -49,65 +49,65 @@ pub fn screen<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outcome
 /// does not depend on which keys were known during the examination.
 pub fn apply_examined<T: Tables>(
     tables: &T,
-    at: UnixMillis,
+    time: UnixMillis,
     examined: Examined,
     files: &[Vec<u8>],
 ) -> Result<(Outcome, Changes), Fault> {
     let mut draft = Draft::new(tables);
     let outcome = match intake::admit(tables, examined)? {
-        Admission::Settled(outcome) => outcome,
-        Admission::Authentic(authentic) => match act(&mut draft, &authentic, files) {
+        Admission::Decided(outcome) => outcome,
+        Admission::Authentic(act) => match dispatch(&mut draft, &act, files) {
             Ok(outcome) => {
-                if (authentic.leaf.manifest()).is_some_and(|it| it.recovered.is_some()) {
+                if (act.leaf.manifest()).is_some_and(|it| it.recovered.is_some()) {
                     amend::restore(&mut draft, files)?;
                 }
-                side::record_leaf_time(&mut draft, at, &outcome)?;
+                side::record_leaf_time(&mut draft, time, &outcome)?;
                 outcome
             }
             Err(ApplyError::Fault(fault)) => return Err(fault),
             Err(ApplyError::Refused(refusal)) => {
                 // Drop everything that the refused act has written so far.
                 draft = Draft::new(tables);
-                side::record_refusal(&mut draft, at, &authentic, &refusal)?;
+                side::record_refusal(&mut draft, time, &act, &refusal)?;
                 Outcome::Refused {
                     refusal,
-                    head: rows::head_of(tables, intake::subject(&authentic.leaf))?,
+                    head: rows::head_of(tables, intake::subject_unit(&act.leaf))?,
                 }
             }
         },
     };
-    side::advance_time(&mut draft, at)?;
+    side::advance_time(&mut draft, time)?;
     draft.seal_side()?;
     Ok((outcome, draft.into_changes()))
 }
 
 /// Calls the function for each type of note.
-pub(crate) fn act<T: Tables>(
+pub(crate) fn dispatch<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     files: &[Vec<u8>],
 ) -> Result<Outcome, ApplyError> {
-    intake::check_id(draft, authentic)?;
-    staleness::check(draft, &authentic.leaf)?;
-    match &*authentic.leaf {
-        Leaf::Manifest(manifest) => manifest::put_in_force(draft, authentic, manifest, files),
-        Leaf::Activate(activate) => manifest::activate(draft, authentic, activate),
-        Leaf::Submission(submission) => submit::record(draft, authentic, submission),
-        Leaf::Attest(attest) => attest::record(draft, authentic, attest),
-        Leaf::Enrol(enrol) => keys::enrol(draft, authentic, enrol),
-        Leaf::Revoke(revoke) => keys::revoke(draft, authentic, revoke),
-        Leaf::Close(act) => close::close(draft, authentic, act),
-        Leaf::Review(review) => review::review(draft, authentic, review),
-        Leaf::Void(void) => review::void(draft, authentic, void),
-        Leaf::Dispute(dispute) => dispute::dispute(draft, authentic, dispute),
-        Leaf::Answer(answer) => dispute::answer(draft, authentic, answer),
-        Leaf::Recanvass(count) => recount::record(draft, authentic, count, CountKind::Recanvass),
-        Leaf::Recount(count) => recount::record(draft, authentic, count, CountKind::Recount),
-        Leaf::Publish(gate) => publish::set(draft, authentic, gate, Release::Released),
-        Leaf::Hold(gate) => publish::set(draft, authentic, gate, Release::Withheld),
-        Leaf::Vouchers(vouchers) => roster::add_vouchers(draft, authentic, vouchers),
-        Leaf::Roster(change) => roster::amend(draft, authentic, change),
-        Leaf::Amend(amend) => amend::record(draft, authentic, amend),
+    intake::check_id(draft, act)?;
+    staleness::check(draft, &act.leaf)?;
+    match &*act.leaf {
+        Leaf::Manifest(manifest) => manifest::put_in_force(draft, act, manifest, files),
+        Leaf::Activate(activate) => manifest::activate(draft, act, activate),
+        Leaf::Submission(submission) => submit::record(draft, act, submission),
+        Leaf::Attest(attest) => attest::record(draft, act, attest),
+        Leaf::Enrol(enrol) => keys::enrol(draft, act, enrol),
+        Leaf::Revoke(revoke) => keys::revoke(draft, act, revoke),
+        Leaf::Close(close) => close::close(draft, act, close),
+        Leaf::Review(review) => review::review(draft, act, review),
+        Leaf::Void(void) => review::void(draft, act, void),
+        Leaf::Dispute(dispute) => dispute::dispute(draft, act, dispute),
+        Leaf::Answer(answer) => dispute::answer(draft, act, answer),
+        Leaf::Recanvass(count) => recount::record(draft, act, count, CountKind::Recanvass),
+        Leaf::Recount(count) => recount::record(draft, act, count, CountKind::Recount),
+        Leaf::Publish(gate) => publish::set(draft, act, gate, Release::Released),
+        Leaf::Hold(gate) => publish::set(draft, act, gate, Release::Withheld),
+        Leaf::Vouchers(vouchers) => roster::add_vouchers(draft, act, vouchers),
+        Leaf::Roster(change) => roster::amend(draft, act, change),
+        Leaf::Amend(amend) => amend::record(draft, act, amend),
         // Intake refuses signed totals.
         Leaf::Totals(_) => Err(Refusal::WrongRole.into()),
     }

@@ -27,20 +27,20 @@ use crate::tables::{Fault, Table, Tables};
 use sums::CountedHead;
 
 /// Writes a unit's sheet with its review reasons and its agreeing second entries recomputed. Then it updates
-/// everything that depends on them: counts, sums, prints, and the units with the same counts. Sums change nowhere
+/// everything that depends on them: counts, sums, hashes, and the units with the same counts. Sums change nowhere
 /// else. `figures` are the head's, if the caller has them.
-pub(crate) fn settle<T: Tables>(
+pub(crate) fn update<T: Tables>(
     draft: &mut Draft<'_, T>,
     unit: &Unit,
     rules: &Rules,
     sheet: SheetRow,
     figures: Option<&Worksheet>,
 ) -> Result<(), ApplyError> {
-    settle_changed_unit(draft, unit, unit, rules, sheet, figures)
+    update_changed_unit(draft, unit, unit, rules, sheet, figures)
 }
 
-/// As [`settle`], for a unit whose roster line changes at the same time: a merge changes its delegates.
-pub(crate) fn settle_changed_unit<T: Tables>(
+/// As [`update`], for a unit whose roster line changes at the same time: a merge changes its delegates.
+pub(crate) fn update_changed_unit<T: Tables>(
     draft: &mut Draft<'_, T>,
     old_unit: &Unit,
     unit: &Unit,
@@ -48,22 +48,22 @@ pub(crate) fn settle_changed_unit<T: Tables>(
     sheet: SheetRow,
     figures: Option<&Worksheet>,
 ) -> Result<(), ApplyError> {
-    let before = rows::sheet(draft, &unit.id)?;
-    let (same_head, old_figures) = old_figures(draft, &before, &sheet)?;
-    let stored;
+    let old_sheet = rows::sheet(draft, &unit.id)?;
+    let (is_same_head, old_figures) = old_figures(draft, &old_sheet, &sheet)?;
+    let stored_figures;
     let figures = match (&sheet.head, figures) {
         (None, _) => None,
         (Some(_), Some(figures)) => Some(figures),
         (Some(head), None) => {
-            stored = rows::figures_of(draft, head)?;
-            Some(&stored)
+            stored_figures = rows::figures_of(draft, head)?;
+            Some(&stored_figures)
         }
     };
     let hashes = |figures| CountHashes::new(rules.of_unit(unit), figures);
     let (new_hashes, old_hashes) = (figures.map(hashes), old_figures.as_ref().map(hashes));
-    if !same_head {
+    if !is_same_head {
         let head = sheet.head.as_ref().map(|row| row.head.index);
-        replace_prints(
+        replace_hashes(
             draft,
             &unit.id,
             old_hashes.as_ref(),
@@ -71,32 +71,32 @@ pub(crate) fn settle_changed_unit<T: Tables>(
         );
     }
 
-    let print = new_hashes.and_then(|it| it.all);
-    let partners = count_hashes::partners(draft, &unit.id, print)?;
-    let after = reassess(draft, unit, rules, sheet, figures, &partners)?;
+    let hash = new_hashes.and_then(|it| it.all);
+    let duplicates = count_hashes::duplicates(draft, &unit.id, hash)?;
+    let new_sheet = reassess(draft, unit, rules, sheet, figures, &duplicates)?;
     let states = (
-        UnitState::from_sheet(&before),
-        UnitState::from_sheet(&after),
+        UnitState::from_sheet(&old_sheet),
+        UnitState::from_sheet(&new_sheet),
     );
-    draft.put(rows::SHEETS, &unit.id, after);
+    draft.put(rows::SHEETS, &unit.id, new_sheet);
     draft.set_states(&unit.id, states.0, states.1);
-    move_counts(draft, states.0.standing, states.1.standing)?;
-    let old_figures = if same_head {
+    update_counts(draft, states.0.standing, states.1.standing)?;
+    let old_figures = if is_same_head {
         figures
     } else {
         old_figures.as_ref()
     };
-    sums::move_unit(
+    sums::replace_unit(
         draft,
         rules,
         counted_head(old_unit, old_figures, states.0),
         counted_head(unit, figures, states.1),
     )?;
-    if !same_head {
-        let old_print = old_hashes.and_then(|it| it.all);
-        let old_partners = count_hashes::partners(draft, &unit.id, old_print)?;
-        settle_partners(draft, rules, old_print, old_partners)?;
-        settle_partners(draft, rules, print, partners)?;
+    if !is_same_head {
+        let old_hash = old_hashes.and_then(|it| it.all);
+        let old_duplicates = count_hashes::duplicates(draft, &unit.id, old_hash)?;
+        update_duplicates(draft, rules, old_hash, old_duplicates)?;
+        update_duplicates(draft, rules, hash, duplicates)?;
     }
     Ok(())
 }
@@ -117,52 +117,52 @@ fn counted_head<'c>(
 /// Whether the head stays the same, and the old head's figures if it does not.
 fn old_figures<T: Tables>(
     tables: &T,
-    before: &SheetRow,
-    after: &SheetRow,
+    old_sheet: &SheetRow,
+    new_sheet: &SheetRow,
 ) -> Result<(bool, Option<Worksheet>), Fault> {
-    match &before.head {
-        _ if before.head() == after.head() => Ok((true, None)),
+    match &old_sheet.head {
+        _ if old_sheet.head() == new_sheet.head() => Ok((true, None)),
         None => Ok((false, None)),
         Some(head) => Ok((false, Some(rows::figures_of(tables, head)?))),
     }
 }
 
-/// Replaces the print rows of a unit's old head by those of the new head, which is the leaf `head`.
-fn replace_prints<T: Tables>(
+/// Replaces the hash rows of a unit's old head by those of the new head, which is the leaf `head`.
+fn replace_hashes<T: Tables>(
     draft: &mut Draft<'_, T>,
     unit: &UnitId,
-    before: Option<&CountHashes>,
-    after: Option<(&CountHashes, LeafIndex)>,
+    old_hashes: Option<&CountHashes>,
+    new_hashes: Option<(&CountHashes, LeafIndex)>,
 ) {
-    for print in before.into_iter().flat_map(CountHashes::iter) {
-        draft.delete(rows::PRINTS, &(print, unit.clone()));
+    for hash in old_hashes.into_iter().flat_map(CountHashes::iter) {
+        draft.delete(rows::COUNT_HASHES, &(hash, unit.clone()));
     }
-    if let Some((after, head)) = after {
-        for print in after.iter() {
-            draft.put(rows::PRINTS, &(print, unit.clone()), head);
+    if let Some((new_hashes, head)) = new_hashes {
+        for hash in new_hashes.iter() {
+            draft.put(rows::COUNT_HASHES, &(hash, unit.clone()), head);
         }
     }
 }
 
-/// Settles the other units that have this print. Most are under review for it already and stay so; they are skipped.
-fn settle_partners<T: Tables>(
+/// Updates the other units that have this hash. Most are under review for it already and stay so; they are skipped.
+fn update_duplicates<T: Tables>(
     draft: &mut Draft<'_, T>,
     rules: &Rules,
-    print: Option<Hash>,
-    partners: Vec<(UnitId, LeafIndex)>,
+    hash: Option<Hash>,
+    duplicates: Vec<(UnitId, LeafIndex)>,
 ) -> Result<(), ApplyError> {
-    for (partner, _) in partners {
-        let sheet = rows::sheet(draft, &partner)?;
-        let others = count_hashes::partners(draft, &partner, print)?;
+    for (duplicate, _) in duplicates {
+        let sheet = rows::sheet(draft, &duplicate)?;
+        let other_units = count_hashes::duplicates(draft, &duplicate, hash)?;
         let is_open = sheet.held_for.contains(&FindingCode::DuplicateRow);
-        let is_unchanged = is_open != others.is_empty();
+        let is_unchanged = is_open != other_units.is_empty();
         if is_unchanged && sheet.settled_by(FindingCode::DuplicateRow).is_none() {
             continue;
         }
-        if let Some(unit) = rows::UNITS.get(draft, &partner)? {
-            draft.add_event(&partner, UnitEvent::Compared);
+        if let Some(unit) = rows::UNITS.get(draft, &duplicate)? {
+            draft.add_event(&duplicate, UnitEvent::Compared);
             // Its head stays the same, so this does not recurse further.
-            settle(draft, &unit, rules, sheet, None)?;
+            update(draft, &unit, rules, sheet, None)?;
         }
     }
     Ok(())
@@ -175,11 +175,11 @@ fn reassess<T: Tables>(
     rules: &Rules,
     mut sheet: SheetRow,
     figures: Option<&Worksheet>,
-    partners: &[(UnitId, LeafIndex)],
+    duplicates: &[(UnitId, LeafIndex)],
 ) -> Result<SheetRow, Fault> {
     sheet.held_for = Vec::new();
-    sheet.witnesses = Vec::new();
-    sheet.accepted = None;
+    sheet.confirmations = Vec::new();
+    sheet.accepted_by = None;
     let (Some(head), Some(worksheet)) = (&sheet.head, figures) else {
         return Ok(sheet);
     };
@@ -188,7 +188,7 @@ fn reassess<T: Tables>(
         head,
         worksheet,
         reasons: ReviewReasons::default(),
-        witnesses: Vec::new(),
+        confirmations: Vec::new(),
     };
     let head_index = head.head.index;
     for finding in caucus::findings(unit, rules, worksheet) {
@@ -201,46 +201,47 @@ fn reassess<T: Tables>(
             .reasons
             .raise(FindingCode::MissingGroup, head_index);
     }
-    for (_, partner) in partners {
+    for (_, duplicate) in duplicates {
         comparison
             .reasons
-            .raise(FindingCode::DuplicateRow, head_index.max(*partner));
+            .raise(FindingCode::DuplicateRow, head_index.max(*duplicate));
     }
-    if let Some(by) = second_entry::last_theft_revocation(draft, second_entry::keys(&head.signers))?
+    if let Some(leaf) =
+        second_entry::last_theft_revocation(draft, second_entry::keys_of(&head.signers))?
     {
-        comparison.reasons.raise(FindingCode::KeyDoubted, by);
+        comparison.reasons.raise(FindingCode::KeyDoubted, leaf);
     }
-    if let Some(by) = sheet.asked_by {
-        comparison.reasons.raise(FindingCode::Asked, by);
+    if let Some(leaf) = sheet.asked_by {
+        comparison.reasons.raise(FindingCode::Asked, leaf);
     }
-    if let Some(by) = sheet.held_by {
-        comparison.reasons.raise(FindingCode::HeldByReview, by);
+    if let Some(leaf) = sheet.held_by {
+        comparison.reasons.raise(FindingCode::HeldByReview, leaf);
     }
     comparison.compare_rivals(draft)?;
     comparison.compare_attests(draft, rules)?;
     let Comparison {
         mut reasons,
-        mut witnesses,
+        mut confirmations,
         ..
     } = comparison;
-    witnesses.sort_unstable();
-    sheet.witnesses = witnesses;
+    confirmations.sort_unstable();
+    sheet.confirmations = confirmations;
 
-    let mut settled = BTreeMap::new();
-    for (code, by) in &sheet.settled {
+    let mut settlements = BTreeMap::new();
+    for (code, leaf) in &sheet.settled {
         // A settlement signed with a stolen key does not count, and a reviewer must look at it.
         match second_entry::last_theft_revocation(
             draft,
-            &second_entry::signers_of_leaf(draft, *by)?,
+            &second_entry::signers_of_leaf(draft, *leaf)?,
         )? {
-            Some(doubted) => reasons.raise(FindingCode::KeyDoubted, doubted),
+            Some(revocation) => reasons.raise(FindingCode::KeyDoubted, revocation),
             None => {
-                settled.insert(*code, *by);
+                settlements.insert(*code, *leaf);
             }
         }
     }
-    sheet.accepted = settled.values().copied().max();
-    sheet.held_for = reasons.open(&settled);
+    sheet.accepted_by = settlements.values().copied().max();
+    sheet.held_for = reasons.open_codes(&settlements);
     Ok(sheet)
 }
 
@@ -249,16 +250,20 @@ fn reassess<T: Tables>(
 struct ReviewReasons(BTreeMap<FindingCode, LeafIndex>);
 
 impl ReviewReasons {
-    fn raise(&mut self, code: FindingCode, by: LeafIndex) {
-        let last = self.0.entry(code).or_insert(by);
-        *last = by.max(*last);
+    fn raise(&mut self, code: FindingCode, leaf: LeafIndex) {
+        let last = self.0.entry(code).or_insert(leaf);
+        *last = leaf.max(*last);
     }
 
     /// The codes that no review has settled since they were raised, ascending.
-    fn open(&self, settled: &BTreeMap<FindingCode, LeafIndex>) -> Vec<FindingCode> {
+    fn open_codes(&self, settlements: &BTreeMap<FindingCode, LeafIndex>) -> Vec<FindingCode> {
         self.0
             .iter()
-            .filter(|(code, raised_at)| settled.get(code).is_none_or(|review| review < raised_at))
+            .filter(|(code, raised_at)| {
+                settlements
+                    .get(code)
+                    .is_none_or(|review| review < raised_at)
+            })
             .map(|(code, _)| *code)
             .collect()
     }
@@ -271,7 +276,7 @@ struct Comparison<'s> {
     head: &'s HeadRow,
     worksheet: &'s Worksheet,
     reasons: ReviewReasons,
-    witnesses: Vec<LeafIndex>,
+    confirmations: Vec<LeafIndex>,
 }
 
 impl Comparison<'_> {
@@ -285,7 +290,7 @@ impl Comparison<'_> {
                 draft.put(rows::RIVALS, &key, rival.clone());
             }
             match rival.standing {
-                RivalStanding::Agrees => self.add_witness(draft, index, &rival.signers)?,
+                RivalStanding::Agrees => self.add_confirmation(draft, index, &rival.signers)?,
                 RivalStanding::Differs => self.reasons.raise(FindingCode::RivalDiffers, index),
                 RivalStanding::Superseded | RivalStanding::Voided | RivalStanding::Stray => {}
             }
@@ -302,14 +307,14 @@ impl Comparison<'_> {
             let entries =
                 second_entry::compared_entries(draft, rules, &self.unit.id, (&signer, index))?;
             let mut newest_first = entries.iter().rev();
-            let differing =
+            let mismatch =
                 newest_first.find(|(_, it)| second_entry::differs_from(it, self.worksheet));
-            if let Some((leaf, _)) = differing {
+            if let Some((leaf, _)) = mismatch {
                 self.reasons.raise(FindingCode::AttestDiffers, *leaf);
             } else if let Some((_, newest)) = entries.last()
                 && second_entry::can_confirm(newest, self.unit, rules)
             {
-                self.add_witness(draft, index, &[signer])?;
+                self.add_confirmation(draft, index, &[signer])?;
             }
         }
         Ok(())
@@ -317,22 +322,24 @@ impl Comparison<'_> {
 
     /// Adds a record of another signer that agrees with the head. A record signed with a stolen key does not count,
     /// and a reviewer must look at it.
-    fn add_witness<T: Tables>(
+    fn add_confirmation<T: Tables>(
         &mut self,
         draft: &Draft<'_, T>,
         index: LeafIndex,
         signers: &[Signer],
     ) -> Result<(), Fault> {
-        if let Some(by) = second_entry::last_theft_revocation(draft, second_entry::keys(signers))? {
-            self.reasons.raise(FindingCode::KeyDoubted, by);
+        if let Some(revocation) =
+            second_entry::last_theft_revocation(draft, second_entry::keys_of(signers))?
+        {
+            self.reasons.raise(FindingCode::KeyDoubted, revocation);
         } else if second_entry::are_independent(&self.head.signers, signers) {
-            self.witnesses.push(index);
+            self.confirmations.push(index);
         }
         Ok(())
     }
 }
 
-fn move_counts<T: Tables>(
+fn update_counts<T: Tables>(
     draft: &mut Draft<'_, T>,
     before: Standing,
     after: Standing,
@@ -343,7 +350,9 @@ fn move_counts<T: Tables>(
     let counts = rows::COUNTS.get(draft)?.unwrap_or_default();
     put_counts(
         draft,
-        counts.without(before).and_then(|counts| counts.with(after)),
+        counts
+            .minus_unit(before)
+            .and_then(|counts| counts.plus_unit(after)),
     )
 }
 

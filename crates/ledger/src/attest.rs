@@ -8,7 +8,7 @@ use crate::added_groups;
 use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::draft::Draft;
-use crate::intake::Authentic;
+use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::override_limits;
 use crate::rows::history::UnitEvent;
@@ -19,25 +19,25 @@ use crate::tables::Tables;
 /// Records an attestation. It replaces an older one of the same signer.
 pub(crate) fn record<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     attest: &Attest,
 ) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     let mut cells = attest.figures.worksheet.cells().iter();
-    let has_votes = cells.any(|(_, stated)| *stated > Some(0));
+    let has_votes = cells.any(|(_, number)| *number > Some(0));
     let unit = stray::counted_unit(draft, &rules, &attest.unit, has_votes)?;
     if unit.is_none() {
-        stray::check(draft, authentic, &attest.unit)?;
+        stray::check_limit(draft, act, &attest.unit)?;
     } else if rules.has_safeguards() {
-        check_entries(draft, authentic, attest)?;
+        check_entry_limit(draft, act, attest)?;
     }
     added_groups::check_cells(draft, &rules, &attest.unit, &attest.figures.worksheet)?;
     let Some(unit) = unit else {
-        return stray::record(draft, authentic, &attest.unit);
+        return stray::record(draft, act, &attest.unit);
     };
 
-    let leaf = draft.append_note(authentic)?;
-    for signer in &authentic.signers {
+    let leaf = draft.append_note(act)?;
+    for signer in &act.signers {
         let row = AttestRow {
             leaf: leaf.index,
             slot: signer.slot,
@@ -46,19 +46,19 @@ pub(crate) fn record<T: Tables>(
     }
     draft.add_event(&unit.id, UnitEvent::Attested);
     let sheet = rows::sheet(draft, &unit.id)?;
-    assess::settle(draft, &unit, &rules, sheet, None)?;
+    assess::update(draft, &unit, &rules, sheet, None)?;
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 /// Limits a signer to as many entries as a chair may send rivals. Each one overtakes a waiting decision, and may be
 /// compared for the rest of the night.
-fn check_entries<T: Tables>(
+fn check_entry_limit<T: Tables>(
     tables: &T,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     attest: &Attest,
 ) -> Result<(), ApplyError> {
-    for signer in &authentic.signers {
+    for signer in &act.signers {
         if signer.slot.is_none() {
             override_limits::check_operator(tables, &attest.unit, &signer.key)?;
         }

@@ -19,7 +19,7 @@ use crate::tables::{Fault, Tables};
 
 /// The newest barrier for this act.
 pub(crate) fn newest<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
-    let certification = || Ok(certified::newest(tables)?.map(|(by, ..)| by));
+    let certification = || Ok(certified::newest(tables)?.map(|(leaf, ..)| leaf));
     match act {
         Leaf::Review(_)
         | Leaf::Answer(_)
@@ -30,7 +30,7 @@ pub(crate) fn newest<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafInd
         | Leaf::Amend(_) => certification(),
         Leaf::Publish(_) => newest_hold(tables),
         Leaf::Close(close) => match close.certified() {
-            Some(totals) => newest_change(tables, totals.index),
+            Some(totals) => certification_barrier(tables, totals.index),
             None => Ok(None),
         },
         Leaf::Hold(_)
@@ -51,7 +51,7 @@ fn newest_hold<T: Tables>(tables: &T) -> Result<Option<LeafIndex>, Fault> {
     let mut newest = None;
     for (scope, _) in rows::GATES.all(tables)? {
         for (index, ()) in rows::TRAILS.with_prefix(tables, &scope)? {
-            if Some(index) > newest && matches!(*rows::content(tables, index)?, Leaf::Hold(_)) {
+            if Some(index) > newest && matches!(*rows::parsed_leaf(tables, index)?, Leaf::Hold(_)) {
                 newest = Some(index);
             }
         }
@@ -60,11 +60,15 @@ fn newest_hold<T: Tables>(tables: &T) -> Result<Option<LeafIndex>, Fault> {
 }
 
 /// The newest barrier for a certification. Its signers have seen all leaves up to the totals that they name.
-fn newest_change<T: Tables>(tables: &T, totals: LeafIndex) -> Result<Option<LeafIndex>, Fault> {
+fn certification_barrier<T: Tables>(
+    tables: &T,
+    totals: LeafIndex,
+) -> Result<Option<LeafIndex>, Fault> {
     let end = rows::FRONTIER.get(tables)?.unwrap_or_default().size().get();
     for index in (totals.get()..end).rev().map(LeafIndex::new) {
         let changes = rows::UNIT_CHANGES.get(tables, &index)?.unwrap_or_default();
-        if changes.iter().any(changes_review) || ends_certification(&*rows::content(tables, index)?)
+        if changes.iter().any(changes_review)
+            || ends_certification(&*rows::parsed_leaf(tables, index)?)
         {
             return Ok(Some(index));
         }

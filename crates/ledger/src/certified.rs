@@ -13,42 +13,45 @@ use crate::tables::{Fault, Tables};
 pub(crate) fn newest<T: Tables>(
     tables: &T,
 ) -> Result<Option<(LeafIndex, UnixSeconds, LeafIndex)>, Fault> {
-    if rows::CLOSED.get(tables)?.is_none() {
+    if rows::FIRST_CLOSE.get(tables)?.is_none() {
         return Ok(None);
     }
-    for (by, ()) in rows::TRAILS
+    for (leaf, ()) in rows::TRAILS
         .with_prefix(tables, &Scope::All)?
         .into_iter()
         .rev()
     {
-        if let Some((signed, totals)) = read_at(tables, by)? {
-            return Ok(Some((by, signed, totals)));
+        if let Some((signed_at, totals)) = read_at(tables, leaf)? {
+            return Ok(Some((leaf, signed_at, totals)));
         }
     }
     Ok(None)
 }
 
-/// The signed time and the leaf of the totals, if the leaf `by` is a certification.
+/// The signed time and the leaf of the totals, if the leaf `leaf` is a certification.
 pub(crate) fn read_at<T: Tables>(
     tables: &T,
-    by: LeafIndex,
+    leaf: LeafIndex,
 ) -> Result<Option<(UnixSeconds, LeafIndex)>, Fault> {
-    if let Leaf::Close(close) = &*rows::content(tables, by)?
+    if let Leaf::Close(close) = &*rows::parsed_leaf(tables, leaf)?
         && let Some(totals_ref) = close.certified()
-        && has_totals(tables, &totals_ref, by)?
+        && has_totals(tables, &totals_ref, leaf)?
     {
         return Ok(Some((close.header.time, totals_ref.index)));
     }
     Ok(None)
 }
 
-/// Whether the log had these totals before the leaf `by`.
+/// Whether the log had these totals before the leaf `leaf`.
 pub(crate) fn has_totals<T: Tables>(
     tables: &T,
     totals_ref: &CertifiedTotals,
-    by: LeafIndex,
+    leaf: LeafIndex,
 ) -> Result<bool, Fault> {
-    Ok(totals_ref.index < by
+    Ok(totals_ref.index < leaf
         && rows::LEAF_HASHES.get(tables, &totals_ref.hash)? == Some(totals_ref.index)
-        && matches!(*rows::content(tables, totals_ref.index)?, Leaf::Totals(_)))
+        && matches!(
+            *rows::parsed_leaf(tables, totals_ref.index)?,
+            Leaf::Totals(_)
+        ))
 }

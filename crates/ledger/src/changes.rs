@@ -49,14 +49,14 @@ pub const EMPTY_DIGEST: Hash = Hash::from_bytes([0; 32]);
 
 /// The leaf digest after a leaf whose derived rows are `rows`, ascending.
 pub(crate) fn leaf_digest<'a>(
-    before: &Hash,
+    previous: &Hash,
     index: LeafIndex,
     rows: impl Iterator<Item = (Table, &'a [u8], Option<&'a [u8]>)>,
 ) -> Hash {
     // The rows of a report take about six kilobytes.
     let mut bytes = Vec::with_capacity(8192);
     bytes.extend_from_slice(b"tally/leaf-digest/v1\0");
-    bytes.extend_from_slice(before.as_bytes());
+    bytes.extend_from_slice(previous.as_bytes());
     bytes.extend_from_slice(&index.get().to_be_bytes());
     for (table, key, value) in rows {
         put_row(&mut bytes, table, key, value);
@@ -66,12 +66,12 @@ pub(crate) fn leaf_digest<'a>(
 
 /// The side digest after a command that changes `rows`, ascending.
 pub(crate) fn side_digest<'a>(
-    before: &Hash,
+    previous: &Hash,
     rows: impl Iterator<Item = (Table, &'a [u8], Option<&'a [u8]>)>,
 ) -> Hash {
     let mut bytes = Vec::with_capacity(256);
     bytes.extend_from_slice(b"tally/side-digest/v1\0");
-    bytes.extend_from_slice(before.as_bytes());
+    bytes.extend_from_slice(previous.as_bytes());
     for (table, key, value) in rows {
         put_row(&mut bytes, table, key, value);
     }
@@ -81,20 +81,20 @@ pub(crate) fn side_digest<'a>(
 /// Appends one row in the form that the digests cover.
 fn put_row(bytes: &mut Vec<u8>, table: Table, key: &[u8], value: Option<&[u8]>) {
     bytes.push(table.id());
-    put_sized(bytes, key);
+    put_with_length(bytes, key);
     match value {
         None => bytes.push(0),
         Some(value) => {
             bytes.push(1);
-            put_sized(bytes, value);
+            put_with_length(bytes, value);
         }
     }
 }
 
-fn put_sized(bytes: &mut Vec<u8>, part: &[u8]) {
+fn put_with_length(bytes: &mut Vec<u8>, data: &[u8]) {
     // A row is at most a file of a few megabytes. For a longer one the capped length is still unambiguous: no other
     // content with the same prefix has the same hash.
-    let length = u32::try_from(part.len()).unwrap_or(u32::MAX);
+    let length = u32::try_from(data.len()).unwrap_or(u32::MAX);
     bytes.extend_from_slice(&length.to_be_bytes());
-    bytes.extend_from_slice(part);
+    bytes.extend_from_slice(data);
 }

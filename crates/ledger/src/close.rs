@@ -12,7 +12,7 @@ use receipt::leaf::{Close, DerivedTotals, Scope, TotalsRow};
 
 use crate::apply_error::ApplyError;
 use crate::draft::Draft;
-use crate::intake::Authentic;
+use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows;
 use crate::tables::Tables;
@@ -23,54 +23,54 @@ use crate::view::View;
 /// totals.
 pub(crate) fn close<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     close: &Close,
 ) -> Result<Outcome, ApplyError> {
-    if let Some(named) = close.certified()
+    if let Some(totals) = close.certified()
         && rows::has_safeguards(draft)?
-        && !View::new(&*draft).are_current(&named)?
+        && !View::new(&*draft).are_current(&totals)?
     {
         return Err(Refusal::Stale.into());
     }
-    let leaf = draft.append_note(authentic)?;
-    if rows::CLOSED.get(draft)?.is_none() {
-        draft.set(rows::CLOSED, leaf.index);
+    let leaf = draft.append_note(act)?;
+    if rows::FIRST_CLOSE.get(draft)?.is_none() {
+        draft.set(rows::FIRST_CLOSE, leaf.index);
     }
     draft.set_scope(Scope::All);
     draft.seal_leaf(leaf.index)?;
-    derive_totals(draft, leaf.index, authentic)?;
-    Ok(draft.applied(authentic, leaf)?)
+    derive_totals(draft, leaf.index, act)?;
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
-/// Appends the totals after `act`, which is the leaf `of`. They are not signed: the same leaves always give the same bytes.
+/// Appends the totals after `act`, which is the leaf `act_index`. They are not signed: the same leaves always give the same bytes.
 pub(crate) fn derive_totals<T: Tables>(
     draft: &mut Draft<'_, T>,
     act_index: LeafIndex,
-    act: &Authentic,
+    act: &AuthenticAct,
 ) -> Result<(), ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
-    let parts = totals::results(draft, &rules, Basis::Reported)?;
+    let contest_results = totals::results(draft, &rules, Basis::Reported)?;
     let genesis = rows::GENESIS.get(draft)?.ok_or(Refusal::NoManifest)?;
     let election = rows::ELECTION.get(draft)?.ok_or(Refusal::NoManifest)?;
     let mut file = heading(&election, &genesis, act_index);
     if rules.has_safeguards() && rules.embargo().is_some() {
         write_salt(&mut file, act.note.bytes());
     }
-    for (part, results) in &parts {
-        if let Some(contest) = part.contest() {
+    for (contest_rules, results) in &contest_results {
+        if let Some(contest) = contest_rules.contest() {
             file.extend(["contest ", contest.id.as_str(), "\n"]);
         }
         write_rows(&mut file, results);
     }
-    let results = totals::joined(&rules, Basis::Reported, parts);
-    let derived = DerivedTotals {
+    let results = totals::join_contests(&rules, Basis::Reported, contest_results);
+    let derived_totals = DerivedTotals {
         election,
         genesis,
         of: act_index,
         rows: results.statewide.iter().map(totals_row).collect(),
         results: merkle::sha256(file.as_bytes()),
     };
-    let text = Leaf::Totals(derived).text();
+    let text = Leaf::Totals(derived_totals).text();
     // A receipt for a leaf outside the grammar would not verify, and no page could show it.
     if Leaf::parse_entry(text.as_bytes()).is_err() {
         let what = "the totals are longer than a leaf may be".into();
@@ -148,26 +148,26 @@ fn write_salt(text: &mut String, act: &[u8]) {
 }
 
 fn write_rows(text: &mut String, results: &Results) {
-    let mut line = |text_line: core::fmt::Arguments<'_>| {
+    let mut write_line = |text_line: core::fmt::Arguments<'_>| {
         // Writing to a string does not fail.
         let _ = text.write_fmt(format_args!("{text_line}\n"));
     };
     for row in &results.statewide {
-        line(format_args!("state {}", totals_row(row)));
+        write_line(format_args!("state {}", totals_row(row)));
     }
     for (district, rows) in &results.districts {
         for row in rows {
-            line(format_args!("district {district} {}", totals_row(row)));
+            write_line(format_args!("district {district} {}", totals_row(row)));
         }
     }
     for (county, rows) in &results.counties {
         for row in rows {
-            line(format_args!("county {county} {}", totals_row(row)));
+            write_line(format_args!("county {county} {}", totals_row(row)));
         }
     }
     for (pool, rows) in &results.pools {
         for row in rows {
-            line(format_args!("pool {pool} {}", totals_row(row)));
+            write_line(format_args!("pool {pool} {}", totals_row(row)));
         }
     }
 }

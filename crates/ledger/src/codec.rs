@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! number   8 bytes, big-endian
-//! small    1 byte
+//! byte     1 byte
 //! text     length u32 big-endian, then that many bytes of UTF-8
 //! hash     32 bytes
 //! option   0x00 | 0x01 value
@@ -17,7 +17,7 @@ mod values;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-pub(crate) use values::Bytes;
+pub(crate) use values::RawBytes;
 
 /// What is wrong with bytes that cannot be decoded.
 pub(crate) type DecodeError = &'static str;
@@ -37,7 +37,7 @@ pub(crate) trait Coded: Sized {
 
     /// Decodes a whole row.
     fn from_row(bytes: &[u8]) -> Result<Self, DecodeError> {
-        Reader::whole(bytes, Self::read)
+        Reader::read_all(bytes, Self::read)
     }
 }
 
@@ -64,7 +64,7 @@ macro_rules! coded {
             fn write(&self, writer: &mut $crate::codec::Writer) {
                 match self {
                     $(Self::$variant $(($inner))? $({ $($field),+ })? => {
-                        writer.small($number);
+                        writer.byte($number);
                         $($inner.write(writer);)?
                         $($($field.write(writer);)+)?
                     })+
@@ -74,7 +74,7 @@ macro_rules! coded {
             fn read(
                 reader: &mut $crate::codec::Reader<'_>,
             ) -> Result<Self, $crate::codec::DecodeError> {
-                match reader.small()? {
+                match reader.byte()? {
                     $($number => {
                         $(let $inner = $crate::codec::Coded::read(reader)?;)?
                         $($(let $field = $crate::codec::Coded::read(reader)?;)+)?
@@ -108,7 +108,7 @@ impl Writer {
         self.bytes
     }
 
-    pub(crate) fn small(&mut self, value: u8) -> &mut Self {
+    pub(crate) fn byte(&mut self, value: u8) -> &mut Self {
         self.bytes.push(value);
         self
     }
@@ -129,23 +129,23 @@ impl Writer {
     }
 
     pub(crate) fn text(&mut self, value: &str) -> &mut Self {
-        self.sized(value.as_bytes())
+        self.blob(value.as_bytes())
     }
 
-    fn sized(&mut self, value: &[u8]) -> &mut Self {
+    fn blob(&mut self, value: &[u8]) -> &mut Self {
         self.length(value.len()).fixed(value)
     }
 
     pub(crate) fn option<V>(
         &mut self,
         value: Option<V>,
-        some: impl FnOnce(&mut Self, V),
+        write_some: impl FnOnce(&mut Self, V),
     ) -> &mut Self {
         match value {
             None => {
-                self.small(0);
+                self.byte(0);
             }
-            Some(value) => some(self.small(1), value),
+            Some(value) => write_some(self.byte(1), value),
         }
         self
     }
@@ -159,7 +159,7 @@ pub(crate) struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     /// Reads a whole row. Bytes after its end are an error.
-    pub(crate) fn whole<V>(
+    pub(crate) fn read_all<V>(
         bytes: &'a [u8],
         read: impl FnOnce(&mut Self) -> Result<V, DecodeError>,
     ) -> Result<V, DecodeError> {
@@ -173,12 +173,12 @@ impl<'a> Reader<'a> {
     }
 
     pub(crate) fn fixed<const N: usize>(&mut self) -> Result<[u8; N], DecodeError> {
-        let (head, rest) = self.rest.split_first_chunk().ok_or("it ends too early")?;
+        let (bytes, rest) = self.rest.split_first_chunk().ok_or("it ends too early")?;
         self.rest = rest;
-        Ok(*head)
+        Ok(*bytes)
     }
 
-    pub(crate) fn small(&mut self) -> Result<u8, DecodeError> {
+    pub(crate) fn byte(&mut self) -> Result<u8, DecodeError> {
         self.fixed().map(|[byte]| byte)
     }
 
@@ -191,39 +191,39 @@ impl<'a> Reader<'a> {
         usize::try_from(length).map_err(|_| "a length that this machine cannot address")
     }
 
-    fn sized(&mut self) -> Result<&'a [u8], DecodeError> {
+    fn blob(&mut self) -> Result<&'a [u8], DecodeError> {
         let length = self.length()?;
-        let (head, rest) = self
+        let (bytes, rest) = self
             .rest
             .split_at_checked(length)
             .ok_or("it ends too early")?;
         self.rest = rest;
-        Ok(head)
+        Ok(bytes)
     }
 
     pub(crate) fn text(&mut self) -> Result<&'a str, DecodeError> {
-        as_text(self.sized()?)
+        as_text(self.blob()?)
     }
 
     pub(crate) fn string(&mut self) -> Result<String, DecodeError> {
         self.text().map(String::from)
     }
 
-    fn rest(&mut self) -> &'a [u8] {
+    fn remaining(&mut self) -> &'a [u8] {
         core::mem::take(&mut self.rest)
     }
 
-    fn line(&mut self) -> Result<&'a str, DecodeError> {
-        as_text(self.rest())
+    fn remaining_text(&mut self) -> Result<&'a str, DecodeError> {
+        as_text(self.remaining())
     }
 
     pub(crate) fn option<V>(
         &mut self,
-        some: impl FnOnce(&mut Self) -> Result<V, DecodeError>,
+        read_some: impl FnOnce(&mut Self) -> Result<V, DecodeError>,
     ) -> Result<Option<V>, DecodeError> {
-        match self.small()? {
+        match self.byte()? {
             0 => Ok(None),
-            1 => some(self).map(Some),
+            1 => read_some(self).map(Some),
             _ => Err("an option that is neither 0 nor 1"),
         }
     }

@@ -7,7 +7,7 @@ use receipt::leaf::{Answer, Dispute, Leaf};
 use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::draft::Draft;
-use crate::intake::Authentic;
+use crate::intake::AuthenticAct;
 use crate::outcome::{Effect, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, DisputeRow};
@@ -20,54 +20,54 @@ pub const MAX_DISPUTES: usize = 16;
 /// who answers decides whether the new figures settle the claim.
 pub(crate) fn dispute<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     dispute: &Dispute,
 ) -> Result<Outcome, ApplyError> {
     let unit = &dispute.unit;
     rows::require_head(draft, unit, dispute.of)?;
-    let open = rows::DISPUTES.with_prefix(draft, unit)?;
-    for signer in &authentic.signers {
-        let by_signer = open
+    let disputes = rows::DISPUTES.with_prefix(draft, unit)?;
+    for signer in &act.signers {
+        let own_disputes = disputes
             .iter()
-            .filter(|(_, row)| row.answer.is_none() && row.by == signer.key);
-        if by_signer.count() >= MAX_DISPUTES {
+            .filter(|(_, row)| row.answer.is_none() && row.signer == signer.key);
+        if own_disputes.count() >= MAX_DISPUTES {
             return Err(Refusal::TooMany.into());
         }
     }
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
-    let rules = rows::rules_of(draft, &rules, unit)?;
-    if !dispute.cells.iter().all(|claimed| rules.has(&claimed.cell)) {
+    let rules = rows::unit_rules(draft, &rules, unit)?;
+    if !dispute.cells.iter().all(|claim| rules.has(&claim.cell)) {
         return Err(Refusal::WrongGroups.into());
     }
-    let by = authentic.signers.first().ok_or(Refusal::UnknownKey)?;
+    let signer = act.signers.first().ok_or(Refusal::UnknownKey)?;
 
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     let row = DisputeRow {
         hash: leaf.hash,
-        of: dispute.of,
-        by: by.key.clone(),
+        head_hash: dispute.of,
+        signer: signer.key.clone(),
         answer: None,
     };
     draft.put(rows::DISPUTES, &(unit.clone(), leaf.index), row);
-    if open.iter().all(|(_, row)| row.answer.is_some()) {
+    if disputes.iter().all(|(_, row)| row.answer.is_some()) {
         assess::count_disputed(draft, |count| count.checked_add(1))?;
     }
     draft.add_event(unit, UnitEvent::Disputed);
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 /// Closes a dispute.
 pub(crate) fn answer<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     answer: &Answer,
 ) -> Result<Outcome, ApplyError> {
     let index = rows::LEAF_HASHES
         .get(draft, &answer.to)?
         .ok_or(Refusal::UnknownTarget)?;
-    let disputed = rows::content(draft, index)?;
-    let Leaf::Dispute(dispute) = &*disputed else {
+    let dispute_leaf = rows::parsed_leaf(draft, index)?;
+    let Leaf::Dispute(dispute) = &*dispute_leaf else {
         return Err(Refusal::UnknownTarget.into());
     };
     let unit = &dispute.unit;
@@ -78,7 +78,7 @@ pub(crate) fn answer<T: Tables>(
         return Err(Refusal::Answered.into());
     }
 
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     row.answer = Some((leaf.index, answer.upheld));
     draft.put(rows::DISPUTES, &key, row);
     let disputes = rows::DISPUTES.with_prefix(draft, unit)?;

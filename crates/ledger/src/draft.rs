@@ -8,8 +8,8 @@ use merkle::{Hash, LeafHash, LeafIndex, TreeSize};
 use receipt::leaf::Scope;
 
 use crate::changes::{self, EMPTY_DIGEST};
-use crate::codec::Bytes;
-use crate::intake::{self, Authentic};
+use crate::codec::RawBytes;
+use crate::intake::{self, AuthenticAct};
 use crate::outcome::{Effect, LeafRef, Outcome};
 use crate::overlay::Overlay;
 use crate::rows::history::{UnitEvent, UnitState};
@@ -17,7 +17,7 @@ use crate::rows::{self, NamedRow, RowKey, TypedTable};
 use crate::tables::{Fault, Table, Tables};
 use crate::value::{Cacheable, Value};
 
-/// The overlay of one command. Its fresh rows are those written since the last leaf was sealed; the next digest
+/// The overlay of one command. Its unsealed rows are those written since the last leaf was sealed; the next digest
 /// covers them.
 pub(crate) type Draft<'a, T> = Overlay<'a, T>;
 
@@ -33,22 +33,22 @@ impl<T: Tables> Draft<'_, T> {
     }
 
     /// Writes a named row.
-    pub(crate) fn set<V: Cacheable>(&mut self, named: NamedRow<V>, row: V) {
-        let key = named.name.as_bytes().to_vec();
-        self.set_row(named.table, key, Some(Value::encode(row)));
+    pub(crate) fn set<V: Cacheable>(&mut self, named_row: NamedRow<V>, row: V) {
+        let key = named_row.name.as_bytes().to_vec();
+        self.set_row(named_row.table, key, Some(Value::encode(row)));
     }
 
     pub(crate) fn delete<K: RowKey, V>(&mut self, table: TypedTable<K, V>, key: &K) {
         self.set_row(table.table, key.to_key(), None);
     }
 
-    /// Appends a leaf with these exact bytes to the tree; `hash` and `text` are hashes of them. The caller then
+    /// Appends a leaf with these exact bytes to the tree; `hash` and `text_hash` are hashes of them. The caller then
     /// writes the leaf's other rows and ends it with [`Draft::seal_leaf`].
     pub(crate) fn append_leaf(
         &mut self,
         bytes: &[u8],
         hash: LeafHash,
-        text: &Hash,
+        text_hash: &Hash,
     ) -> Result<LeafRef, Fault> {
         let mut frontier = rows::FRONTIER.get(self)?.unwrap_or_default();
         let leaf = LeafRef {
@@ -59,58 +59,59 @@ impl<T: Tables> Draft<'_, T> {
             self.put(rows::NODES, &(node.level, node.index), node.hash);
         }
         self.set(rows::FRONTIER, frontier);
-        self.put(rows::LEAVES, &leaf.index, Bytes(bytes.to_vec()));
+        self.put(rows::LEAVES, &leaf.index, RawBytes(bytes.to_vec()));
         self.put(rows::LEAF_HASHES, &leaf.hash, leaf.index);
-        self.put(rows::TEXTS, text, leaf.index);
+        self.put(rows::TEXTS, text_hash, leaf.index);
         Ok(leaf)
     }
 
     /// Appends a note as a leaf and marks its id as used by its signers.
-    pub(crate) fn append_note(&mut self, authentic: &Authentic) -> Result<LeafRef, Fault> {
-        let leaf = self.append_leaf(
-            authentic.note.bytes(),
-            authentic.leaf_hash,
-            &authentic.text_hash,
-        )?;
-        for signer in &authentic.signers {
-            let id = (signer.key.clone(), authentic.id);
+    pub(crate) fn append_note(&mut self, act: &AuthenticAct) -> Result<LeafRef, Fault> {
+        let leaf = self.append_leaf(act.note.bytes(), act.leaf_hash, &act.text_hash)?;
+        for signer in &act.signers {
+            let id = (signer.key.clone(), act.id);
             self.put(rows::SIGNER_IDS, &id, leaf.index);
         }
         Ok(leaf)
     }
 
     /// The outcome of an act that took effect: its leaf, and the head of the unit that it is about.
-    pub(crate) fn applied(&self, authentic: &Authentic, leaf: LeafRef) -> Result<Outcome, Fault> {
-        let head = rows::head_of(self, intake::subject(&authentic.leaf))?;
+    pub(crate) fn applied_outcome(
+        &self,
+        act: &AuthenticAct,
+        leaf: LeafRef,
+    ) -> Result<Outcome, Fault> {
+        let head = rows::head_of(self, intake::subject_unit(&act.leaf))?;
         let effect = Effect::Applied;
         Ok(Outcome::Recorded { effect, leaf, head })
     }
 
     /// Records what the current leaf does to a unit.
     pub(crate) fn add_event(&mut self, unit: &UnitId, event: UnitEvent) {
-        self.moves.add_event(unit, event);
+        self.unit_changes.add_event(unit, event);
     }
 
     /// Records a unit's state before and after the current leaf.
     pub(crate) fn set_states(&mut self, unit: &UnitId, before: UnitState, after: UnitState) {
-        self.moves.set_states(unit, before, after);
+        self.unit_changes.set_states(unit, before, after);
     }
 
     /// Records that the current leaf is about a county or about everything.
     pub(crate) fn set_scope(&mut self, scope: Scope) {
-        self.moves.set_scope(scope);
+        self.unit_changes.set_scope(scope);
     }
 
     /// Writes the changes to units: a trail row for each scope, and one row for the feed.
-    fn write_moves(&mut self, index: LeafIndex) -> Result<(), Fault> {
-        let moves = core::mem::take(&mut self.moves);
-        if moves.is_empty() {
+    fn write_unit_changes(&mut self, index: LeafIndex) -> Result<(), Fault> {
+        let unit_changes = core::mem::take(&mut self.unit_changes);
+        if unit_changes.is_empty() {
             return Ok(());
         }
-        for scope in moves.scopes() {
+        for scope in unit_changes.scopes() {
             self.put(rows::TRAILS, &(scope, index), ());
         }
-        let changes = moves.changes(|unit| Ok(UnitState::from_sheet(&rows::sheet(self, unit)?)))?;
+        let changes =
+            unit_changes.changes(|unit| Ok(UnitState::from_sheet(&rows::sheet(self, unit)?)))?;
         if !changes.is_empty() {
             self.put(rows::UNIT_CHANGES, &index, changes);
         }
@@ -119,13 +120,13 @@ impl<T: Tables> Draft<'_, T> {
 
     /// Ends a leaf: everything written since the previous one enters the digest under this index.
     pub(crate) fn seal_leaf(&mut self, index: LeafIndex) -> Result<(), Fault> {
-        self.write_moves(index)?;
-        let before =
+        self.write_unit_changes(index)?;
+        let previous =
             rows::leaf_digest(self, TreeSize::new(index.get()))?.ok_or(Fault::Corrupt {
                 table: Table::LeafDigest,
                 what: "the digest of the leaf before is missing",
             })?;
-        let digest = changes::leaf_digest(&before, index, self.fresh());
+        let digest = changes::leaf_digest(&previous, index, self.unsealed_rows());
         self.put(rows::LEAF_DIGESTS, &index, digest);
         self.seal();
         Ok(())
@@ -133,11 +134,11 @@ impl<T: Tables> Draft<'_, T> {
 
     /// Ends a command: the rows written to the side state enter the side digest.
     pub(crate) fn seal_side(&mut self) -> Result<(), Fault> {
-        if self.fresh().next().is_none() {
+        if self.unsealed_rows().next().is_none() {
             return Ok(());
         }
-        let before = rows::SIDE_DIGEST.get(self)?.unwrap_or(EMPTY_DIGEST);
-        let digest = changes::side_digest(&before, self.fresh());
+        let previous = rows::SIDE_DIGEST.get(self)?.unwrap_or(EMPTY_DIGEST);
+        let digest = changes::side_digest(&previous, self.unsealed_rows());
         self.set(rows::SIDE_DIGEST, digest);
         self.seal();
         Ok(())

@@ -11,13 +11,13 @@ use crate::tables::{Fault, Tables};
 /// When the figures are expected, while the embargo lasts.
 pub(crate) fn in_force<T: Tables>(tables: &T) -> Result<Option<LocalTime>, Fault> {
     let rules = rows::rules(tables)?;
-    let Some(expected) = rules.as_deref().and_then(Rules::embargo) else {
+    let Some(release_time) = rules.as_deref().and_then(Rules::embargo) else {
         return Ok(None);
     };
     let has_ended = rows::GATES
         .get(tables, &Scope::All)?
         .is_some_and(GateRow::was_released);
-    Ok((!has_ended).then(|| expected.clone()))
+    Ok((!has_ended).then(|| release_time.clone()))
 }
 
 /// The refusal of a leaf that names a reader in an election without an embargo. Earlier releases cannot parse the role,
@@ -26,11 +26,12 @@ pub(crate) fn misplaced_reader<T: Tables>(
     tables: &T,
     leaf: &Leaf,
 ) -> Result<Option<Refusal>, Fault> {
-    let lists = leaf
+    let listed_key = leaf
         .manifest()
         .and_then(|it| it.keys_of(Role::Reader).next());
-    let enrols = matches!(leaf, Leaf::Enrol(enrol) if enrol.place == Place::Role(Role::Reader));
-    let is_misplaced = (lists.is_some() || enrols)
+    let enrols_reader =
+        matches!(leaf, Leaf::Enrol(enrol) if enrol.place == Place::Role(Role::Reader));
+    let is_misplaced = (listed_key.is_some() || enrols_reader)
         && rows::rules(tables)?.is_some_and(|it| it.embargo().is_none());
     Ok(is_misplaced.then(|| Refusal::Malformed {
         line: 1,

@@ -36,7 +36,7 @@ pub(crate) struct ParsedNote {
     // that line's signature.
     verified_keys: Vec<Option<Arc<str>>>,
     /// The keys that were known when it was examined.
-    pub(crate) known: KnownKeys,
+    pub(crate) known_keys: KnownKeys,
 }
 
 /// Bytes that are not a note of any type: step 1 of the order of refusals.
@@ -49,8 +49,8 @@ pub(crate) struct Unreadable {
 impl Examined {
     /// Reads the bytes and verifies the signatures of known keys. [`apply_examined`](crate::apply_examined())
     /// verifies the others.
-    pub fn of(bytes: &[u8], known: &KnownKeys) -> Self {
-        Self::read(bytes, known, |_, note| parse_leaf(note).map(Arc::new))
+    pub fn of(bytes: &[u8], known_keys: &KnownKeys) -> Self {
+        Self::read(bytes, known_keys, |_, note| parse_leaf(note).map(Arc::new))
     }
 
     /// As [`Examined::of`] without known keys, but uses the tables' cache of parsed notes.
@@ -62,18 +62,18 @@ impl Examined {
 
     fn read(
         bytes: &[u8],
-        known: &KnownKeys,
-        leaf_of: impl FnOnce(&LeafHash, &SignedNote) -> Result<Arc<Leaf>, Refusal>,
+        known_keys: &KnownKeys,
+        parse_content: impl FnOnce(&LeafHash, &SignedNote) -> Result<Arc<Leaf>, Refusal>,
     ) -> Self {
         let hash = merkle::leaf_hash(bytes);
-        let content = parse_note(bytes).and_then(|note| Ok((leaf_of(&hash, &note)?, note)));
+        let content = parse_note(bytes).and_then(|note| Ok((parse_content(&hash, &note)?, note)));
         let content = match content {
             Ok((leaf, note)) => Ok(Box::new(ParsedNote {
                 leaf,
                 leaf_hash: hash,
                 text_hash: note.text_hash(),
-                verified_keys: known.verified_keys(&note),
-                known: known.clone(),
+                verified_keys: known_keys.verified_keys(&note),
+                known_keys: known_keys.clone(),
                 note,
             })),
             Err(refusal) => Err(Unreadable {
@@ -136,18 +136,18 @@ impl KnownKeys {
 
     /// Examines keys, given as texts, and leaves out invalid ones. The rules report those where they are used.
     pub fn examined<T: AsRef<str>>(vkeys: impl IntoIterator<Item = T>) -> Self {
-        let mut known = Self::none();
+        let mut known_keys = Self::none();
         for vkey in vkeys {
             if let Ok(key) = VerifierKey::parse(vkey.as_ref()) {
-                known.put(key);
+                known_keys.put(key);
             }
         }
-        known
+        known_keys
     }
 
     /// Adds the other keys.
-    pub fn join(&mut self, others: &Self) {
-        for key in others.0.by_text.values() {
+    pub fn join(&mut self, other_keys: &Self) {
+        for key in other_keys.0.by_text.values() {
             self.put(key.clone());
         }
     }
@@ -171,8 +171,8 @@ impl KnownKeys {
             return;
         }
         let keys = Arc::make_mut(&mut self.0);
-        let same_id = keys.by_id.entry(key.id()).or_default();
-        same_id.push((key.clone(), Arc::clone(&vkey)));
+        let candidates = keys.by_id.entry(key.id()).or_default();
+        candidates.push((key.clone(), Arc::clone(&vkey)));
         keys.by_text.insert(vkey, key);
     }
 
@@ -182,8 +182,8 @@ impl KnownKeys {
     }
 
     fn signer(&self, text: &str, line: &SignatureLine) -> Option<Arc<str>> {
-        let same_id = self.0.by_id.get(&line.id)?.iter();
-        same_id
+        let candidates = self.0.by_id.get(&line.id)?.iter();
+        candidates
             .filter(|(key, _)| key.claims(line))
             .find(|(key, _)| key.verifies(text, line))
             .map(|(_, vkey)| Arc::clone(vkey))

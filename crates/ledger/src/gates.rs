@@ -12,29 +12,29 @@ use crate::rows::{self, GateRow, Release};
 use crate::tables::{Fault, Tables};
 
 /// The act that decides about a unit. `None` before the first publish or hold that concerns it.
-pub(crate) fn of_unit<T: Tables>(tables: &T, unit: &Unit) -> Result<Option<GateRow>, Fault> {
-    let own = rows::GATES.get(tables, &Scope::Unit(unit.id.clone()))?;
+pub(crate) fn unit_gate<T: Tables>(tables: &T, unit: &Unit) -> Result<Option<GateRow>, Fault> {
+    let own_gate = rows::GATES.get(tables, &Scope::Unit(unit.id.clone()))?;
     match &unit.kind {
-        _ if own.is_some() => Ok(own),
-        Kind::Precinct { county, .. } => of_county(tables, county),
+        _ if own_gate.is_some() => Ok(own_gate),
+        Kind::Precinct { county, .. } => county_gate(tables, county),
         Kind::Satellite { .. } => rows::GATES.get(tables, &Scope::All),
     }
 }
 
 /// The act that decides about those units of a county that have no act of their own.
-pub(crate) fn of_county<T: Tables>(
+pub(crate) fn county_gate<T: Tables>(
     tables: &T,
     county: &CountyId,
 ) -> Result<Option<GateRow>, Fault> {
     match rows::GATES.get(tables, &Scope::County(county.clone()))? {
-        Some(own) => Ok(Some(own)),
+        Some(own_gate) => Ok(Some(own_gate)),
         None => rows::GATES.get(tables, &Scope::All),
     }
 }
 
 /// Whether the result pages may show a unit.
 pub(crate) fn release_of<T: Tables>(tables: &T, unit: &Unit) -> Result<Release, Fault> {
-    Ok(of_unit(tables, unit)?.map_or(Release::Withheld, |row| row.release))
+    Ok(unit_gate(tables, unit)?.map_or(Release::Withheld, |row| row.release))
 }
 
 /// Whether a head that has been current since the leaf `since` was ever shown.
@@ -43,7 +43,7 @@ pub(crate) fn was_shown<T: Tables>(
     unit: &Unit,
     since: LeafIndex,
 ) -> Result<bool, Fault> {
-    Ok(of_unit(tables, unit)?.is_some_and(|row| {
+    Ok(unit_gate(tables, unit)?.is_some_and(|row| {
         row.release == Release::Released || row.shown_until.is_some_and(|until| until > since)
     }))
 }

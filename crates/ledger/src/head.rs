@@ -22,58 +22,58 @@ pub(crate) enum ReviewedRivals {
 
 /// A change of heads.
 #[derive(Debug)]
-pub(crate) struct Change<'c> {
+pub(crate) struct HeadChange<'c> {
     pub(crate) unit: &'c Unit,
     pub(crate) rules: &'c Rules,
     /// The unit's sheet before the change.
-    pub(crate) before: SheetRow,
+    pub(crate) old_sheet: SheetRow,
     /// The new head; `None` leaves the unit without a report.
     pub(crate) head: Option<HeadRow>,
     /// The new head's figures, if the caller has them.
     pub(crate) figures: Option<&'c Worksheet>,
     /// The leaf that changes the head.
-    pub(crate) by: LeafIndex,
-    pub(crate) reviewed: ReviewedRivals,
+    pub(crate) leaf: LeafIndex,
+    pub(crate) reviewed_rivals: ReviewedRivals,
 }
 
-impl Change<'_> {
+impl HeadChange<'_> {
     /// Replaces the head and settles the unit.
     pub(crate) fn apply<T: Tables>(self, draft: &mut Draft<'_, T>) -> Result<(), ApplyError> {
         self.reset_reviewed_rivals(draft)?;
-        let before = self.before;
+        let old_sheet = self.old_sheet;
         // Whether the old figures were shown matters only now. A first head needs no lookup.
-        let was_published = match before.head() {
-            Some(old) => gates::was_shown(draft, self.unit, old.index)?,
+        let was_published = match old_sheet.head() {
+            Some(old_head) => gates::was_shown(draft, self.unit, old_head.index)?,
             None => false,
         };
-        let lifted_by = before.settled_by(FindingCode::HeldByReview);
-        let after = SheetRow {
+        let lifted_by = old_sheet.settled_by(FindingCode::HeldByReview);
+        let new_sheet = SheetRow {
             head: self.head,
             // A reviewer's question is about the old head and ends with it. A reviewer's hold ends only when a
             // reviewer settles it.
-            held_by: before
+            held_by: old_sheet
                 .held_by
-                .filter(|held_by| lifted_by.is_none_or(|by| by < *held_by)),
-            changed_after: if was_published {
-                Some(self.by)
+                .filter(|held_by| lifted_by.is_none_or(|review| review < *held_by)),
+            published_change: if was_published {
+                Some(self.leaf)
             } else {
-                before.changed_after
+                old_sheet.published_change
             },
             ..SheetRow::default()
         };
-        assess::settle(draft, self.unit, self.rules, after, self.figures)
+        assess::update(draft, self.unit, self.rules, new_sheet, self.figures)
     }
 
     fn reset_reviewed_rivals<T: Tables>(&self, draft: &mut Draft<'_, T>) -> Result<(), Fault> {
-        let until = match self.reviewed {
-            ReviewedRivals::All => Some(self.by),
-            ReviewedRivals::Accepted => self.before.settled_by(FindingCode::RivalDiffers),
+        let review_leaf = match self.reviewed_rivals {
+            ReviewedRivals::All => Some(self.leaf),
+            ReviewedRivals::Accepted => self.old_sheet.settled_by(FindingCode::RivalDiffers),
         };
-        let Some(until) = until else {
+        let Some(review_leaf) = review_leaf else {
             return Ok(());
         };
         for (index, mut rival) in rows::rivals(draft, &self.unit.id)? {
-            if index < until && rival.standing == RivalStanding::Differs {
+            if index < review_leaf && rival.standing == RivalStanding::Differs {
                 rival.standing = RivalStanding::Agrees;
                 let key = (OtherRecords::Rivals(self.unit.id.clone()), index);
                 draft.put(rows::RIVALS, &key, rival);

@@ -34,7 +34,7 @@ use crate::tables::{Fault, Tables};
 
 /// A note that is signed by active keys of the roles that its type requires.
 #[derive(Debug)]
-pub(crate) struct Authentic {
+pub(crate) struct AuthenticAct {
     pub(crate) note: SignedNote,
     pub(crate) leaf: Arc<Leaf>,
     pub(crate) leaf_hash: LeafHash,
@@ -44,16 +44,16 @@ pub(crate) struct Authentic {
     /// Who signed, in the note's order: at least one.
     pub(crate) signers: Vec<Signer>,
     /// Keys that were examined before.
-    pub(crate) known: KnownKeys,
+    pub(crate) known_keys: KnownKeys,
 }
 
 /// The result of the checks that all types share.
 #[derive(Debug)]
 pub(crate) enum Admission {
     /// It passed. The checks of its type come next.
-    Authentic(Box<Authentic>),
+    Authentic(Box<AuthenticAct>),
     /// The outcome is known already: its text is a leaf, or a check refused it.
-    Settled(Outcome),
+    Decided(Outcome),
 }
 
 /// Runs the checks that all types of notes share.
@@ -61,7 +61,7 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
     let parsed = match examined.into_content() {
         Ok(parsed) => *parsed,
         Err(unreadable) => {
-            return Ok(Admission::Settled(Outcome::Refused {
+            return Ok(Admission::Decided(Outcome::Refused {
                 refusal: unreadable.refusal,
                 head: None,
             }));
@@ -71,7 +71,7 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
         // Nodes of earlier releases cannot read this note, so no node may record anything about it.
         let what = what.into();
         let refusal = Refusal::Malformed { line: 1, what };
-        return Ok(Admission::Settled(Outcome::Refused {
+        return Ok(Admission::Decided(Outcome::Refused {
             refusal,
             head: None,
         }));
@@ -80,26 +80,26 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
         && rows::rule_level(tables)? != RuleLevel::FIRST.get()
     {
         let head = None;
-        return Ok(Admission::Settled(Outcome::Refused { refusal, head }));
+        return Ok(Admission::Decided(Outcome::Refused { refusal, head }));
     }
     if let Some(refusal) = misplaced_reader(tables, &parsed.leaf)? {
         let head = None;
-        return Ok(Admission::Settled(Outcome::Refused { refusal, head }));
+        return Ok(Admission::Decided(Outcome::Refused { refusal, head }));
     }
-    let unit = subject(&parsed.leaf).cloned();
+    let unit = subject_unit(&parsed.leaf).cloned();
     let head = || rows::head_of(tables, unit.as_ref());
     if let Some(leaf) = rows::leaf_by_text(tables, &parsed.text_hash)? {
-        return Ok(Admission::Settled(Outcome::Recorded {
+        return Ok(Admission::Decided(Outcome::Recorded {
             effect: Effect::AlreadyRecorded,
             leaf,
             head: head()?,
         }));
     }
     match authenticate(tables, parsed) {
-        Ok(authentic) => Ok(Admission::Authentic(Box::new(authentic))),
+        Ok(act) => Ok(Admission::Authentic(Box::new(act))),
         Err(ApplyError::Refused(refusal)) => {
             let head = head()?;
-            Ok(Admission::Settled(Outcome::Refused { refusal, head }))
+            Ok(Admission::Decided(Outcome::Refused { refusal, head }))
         }
         Err(ApplyError::Fault(fault)) => Err(fault),
     }
@@ -124,7 +124,7 @@ fn unsupported_syntax<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Option<&'sta
 }
 
 /// The unit that a note is about. It must exist.
-pub(crate) fn subject(leaf: &Leaf) -> Option<&UnitId> {
+pub(crate) fn subject_unit(leaf: &Leaf) -> Option<&UnitId> {
     if let Leaf::Enrol(enrol) = leaf
         && let Place::Slot { unit, .. } = &enrol.place
     {
@@ -139,9 +139,9 @@ pub(crate) fn subject(leaf: &Leaf) -> Option<&UnitId> {
 }
 
 /// Step 7: an id belongs to the one text for which its signer used it first.
-pub(crate) fn check_id<T: Tables>(tables: &T, authentic: &Authentic) -> Result<(), ApplyError> {
-    for signer in &authentic.signers {
-        let id = (signer.key.clone(), authentic.id);
+pub(crate) fn check_id<T: Tables>(tables: &T, act: &AuthenticAct) -> Result<(), ApplyError> {
+    for signer in &act.signers {
+        let id = (signer.key.clone(), act.id);
         if rows::SIGNER_IDS.has(tables, &id)? {
             return Err(Refusal::IdReuse.into());
         }
@@ -150,29 +150,32 @@ pub(crate) fn check_id<T: Tables>(tables: &T, authentic: &Authentic) -> Result<(
 }
 
 /// Steps 3 to 6.
-fn authenticate<T: Tables>(tables: &T, parsed: ParsedNote) -> Result<Authentic, ApplyError> {
-    let first = check_election(tables, &parsed.leaf)?;
+fn authenticate<T: Tables>(tables: &T, parsed: ParsedNote) -> Result<AuthenticAct, ApplyError> {
+    let first_manifest = check_election(tables, &parsed.leaf)?;
     check_unit(tables, &parsed.leaf)?;
-    let signers = signers::check(tables, &parsed, first)?;
+    let signers = signers::check(tables, &parsed, first_manifest)?;
     // Totals have no header, and were refused with step 1.
     let id = parsed
         .leaf
         .header()
         .map(|header| header.id)
         .ok_or(Refusal::WrongRole)?;
-    Ok(Authentic {
+    Ok(AuthenticAct {
         note: parsed.note,
         leaf: parsed.leaf,
         leaf_hash: parsed.leaf_hash,
         text_hash: parsed.text_hash,
         id,
         signers,
-        known: parsed.known,
+        known_keys: parsed.known_keys,
     })
 }
 
 /// Steps 3 and 4 for an act without signers, which then gets an invented one. Only for previews.
-pub(crate) fn unsigned<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Authentic, ApplyError> {
+pub(crate) fn admit_unsigned<T: Tables>(
+    tables: &T,
+    leaf: &Leaf,
+) -> Result<AuthenticAct, ApplyError> {
     if let Some(refusal) =
         premature(tables, leaf.text().as_bytes())?.or(misplaced_reader(tables, leaf)?)
     {
@@ -194,20 +197,20 @@ pub(crate) fn unsigned<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Authentic, 
         line: 1,
         what: error.to_string(),
     })?;
-    Ok(Authentic {
+    Ok(AuthenticAct {
         leaf_hash: merkle::leaf_hash(note.bytes()),
         text_hash: note.text_hash(),
         note,
         id: leaf.header().ok_or(Refusal::WrongRole)?.id,
         leaf: Arc::new(leaf.clone()),
         signers: alloc::vec![signer],
-        known: KnownKeys::none(),
+        known_keys: KnownKeys::none(),
     })
 }
 
 fn check_unit<T: Tables>(tables: &T, leaf: &Leaf) -> Result<(), ApplyError> {
-    match subject(leaf) {
-        Some(unit) if !rows::is_known(tables, unit)? => {
+    match subject_unit(leaf) {
+        Some(unit) if !rows::is_known_unit(tables, unit)? => {
             Err(Refusal::UnknownUnit { unit: unit.clone() }.into())
         }
         Some(_) | None => Ok(()),
@@ -222,8 +225,10 @@ fn check_election<'l, T: Tables>(
 ) -> Result<Option<&'l Manifest>, ApplyError> {
     let (Some(election), Some(genesis)) = (rows::ELECTION.get(tables)?, rows::GENESIS.get(tables)?)
     else {
-        let first = leaf.manifest().filter(|manifest| manifest.version == 1);
-        return first.map(Some).ok_or_else(|| Refusal::NoManifest.into());
+        let first_manifest = leaf.manifest().filter(|manifest| manifest.version == 1);
+        return first_manifest
+            .map(Some)
+            .ok_or_else(|| Refusal::NoManifest.into());
     };
     let Some(header) = leaf.header() else {
         return Err(Refusal::WrongRole.into());
@@ -238,13 +243,13 @@ fn check_election<'l, T: Tables>(
     }
     if header.genesis != Some(genesis) {
         // A rehearsal or another instance can have the same name. Only the genesis differs.
-        let instance = |hash| alloc::format!("{election}, genesis {}", b64::encode_hash(hash));
+        let describe = |hash| alloc::format!("{election}, genesis {}", b64::encode_hash(hash));
         let found = header
             .genesis
             .as_ref()
-            .map_or_else(|| "-".to_string(), instance);
+            .map_or_else(|| "-".to_string(), describe);
         return Err(Refusal::WrongElection {
-            expected: instance(&genesis),
+            expected: describe(&genesis),
             found,
         }
         .into());

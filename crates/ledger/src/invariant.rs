@@ -69,7 +69,7 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
     let view = View::new(tables);
     let (size, root) = (view.tree_size()?, view.root()?);
     if view.root_of_nodes(size)? != root {
-        return Err(broken(Table::Node, "the root does not match the nodes"));
+        return Err(violation(Table::Node, "the root does not match the nodes"));
     }
     let sheets = rows::SHEETS.all(tables)?.into_iter();
     let heads = sheets.filter_map(|(_, sheet)| sheet.head);
@@ -86,7 +86,7 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
         };
         let is_included = proof.is_some_and(|it| it.verify(index, size, leaf, &root).is_ok());
         if !is_included {
-            return Err(broken(Table::Leaf, "a head is not in the tree"));
+            return Err(violation(Table::Leaf, "a head is not in the tree"));
         }
     }
     Ok(())
@@ -100,43 +100,43 @@ fn read_files<T: Tables>(tables: &T) -> Result<BTreeMap<Hash, Vec<u8>>, Broken> 
         .iter()
         .any(|(hash, bytes)| merkle::sha256(bytes) != *hash)
     {
-        return Err(broken(Table::File, "a file does not match its hash"));
+        return Err(violation(Table::File, "a file does not match its hash"));
     }
     Ok(files)
 }
 
-fn broken(table: Table, what: &'static str) -> Broken {
+fn violation(table: Table, what: &'static str) -> Broken {
     Broken::Row { table, what }
 }
 
 /// All leaves in their order.
 fn read_leaves<T: Tables>(tables: &T) -> Result<Vec<Vec<u8>>, Broken> {
-    let numbered = rows::LEAVES.all(tables)?;
+    let leaves = rows::LEAVES.all(tables)?;
     let in_order = (0_u64..)
-        .zip(&numbered)
+        .zip(&leaves)
         .all(|(position, (index, _))| index.get() == position);
     if !in_order {
-        return Err(broken(Table::Leaf, "the leaf numbers have a gap"));
+        return Err(violation(Table::Leaf, "the leaf numbers have a gap"));
     }
-    Ok(numbered.into_iter().map(|(_, leaf)| leaf.0).collect())
+    Ok(leaves.into_iter().map(|(_, leaf)| leaf.0).collect())
 }
 
 /// Rebuilds the tree from the leaves and compares every node.
 fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Broken> {
     let mut frontier = Frontier::new();
-    let mut nodes = 0_usize;
+    let mut node_count = 0_usize;
     for (position, leaf) in (0_u64..).zip(leaves) {
         let hash = merkle::leaf_hash(leaf);
         if rows::LEAF_HASHES.get(tables, &hash)? != Some(LeafIndex::new(position)) {
-            return Err(broken(
+            return Err(violation(
                 Table::LeafHash,
                 "a leaf's hash does not point at it",
             ));
         }
         for node in frontier.push(hash) {
-            nodes = nodes.saturating_add(1);
+            node_count = node_count.saturating_add(1);
             if rows::NODES.get(tables, &(node.level, node.index))? != Some(node.hash) {
-                return Err(broken(
+                return Err(violation(
                     Table::Node,
                     "a node is not the hash of its children",
                 ));
@@ -144,13 +144,13 @@ fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Broken> {
         }
     }
     if rows::FRONTIER.get(tables)?.unwrap_or_default() != frontier {
-        return Err(broken(
+        return Err(violation(
             Table::Meta,
             "the frontier does not match the leaves",
         ));
     }
-    if rows::NODES.all(tables)?.len() != nodes {
-        return Err(broken(Table::Node, "there are nodes of missing leaves"));
+    if rows::NODES.all(tables)?.len() != node_count {
+        return Err(violation(Table::Node, "there are nodes of missing leaves"));
     }
     Ok(())
 }
@@ -162,24 +162,24 @@ fn check_heads<T: Tables>(tables: &T) -> Result<(), Broken> {
         return if sheets.is_empty() {
             Ok(())
         } else {
-            Err(broken(
+            Err(violation(
                 Table::UnitSheet,
                 "there are reports before the first manifest",
             ))
         };
     };
-    let mut counted = Vec::new();
+    let mut counted_heads = Vec::new();
     let mut counts = Counts::default();
     for (id, sheet) in sheets {
         counts = counts
-            .with(sheet.standing())
-            .ok_or_else(|| broken(Table::Meta, "more reports than can be counted"))?;
+            .plus_unit(sheet.standing())
+            .ok_or_else(|| violation(Table::Meta, "more reports than can be counted"))?;
         let Some(row) = &sheet.head else {
             continue;
         };
         // A closed or merged unit may have records, but no head.
         let unit = roster.unit(&id).ok_or_else(|| {
-            broken(
+            violation(
                 Table::UnitSheet,
                 "a unit that is not on the roster has a head",
             )
@@ -187,38 +187,41 @@ fn check_heads<T: Tables>(tables: &T) -> Result<(), Broken> {
         let head = row.head;
         let bytes = rows::leaf(tables, head.index)?.unwrap_or_default();
         if merkle::leaf_hash(&bytes) != head.hash {
-            return Err(broken(
+            return Err(violation(
                 Table::UnitSheet,
                 "a head's hash does not match its leaf",
             ));
         }
         let worksheet = figures_of(tables, &id, row)?;
         let standing = sheet.standing();
-        counted.push((unit, worksheet, standing));
+        counted_heads.push((unit, worksheet, standing));
     }
     let disputes = rows::DISPUTES.all(tables)?.into_iter();
-    let open = disputes.filter(|(_, dispute)| dispute.answer.is_none());
-    let disputed: BTreeSet<UnitId> = open.map(|((unit, _), _)| unit).collect();
+    let open_disputes = disputes.filter(|(_, dispute)| dispute.answer.is_none());
+    let disputed: BTreeSet<UnitId> = open_disputes.map(|((unit, _), _)| unit).collect();
     counts.disputed = u64::try_from(disputed.len()).unwrap_or(u64::MAX);
     if rows::COUNTS.get(tables)?.unwrap_or_default() != counts {
-        return Err(broken(Table::Meta, "the counts do not match the heads"));
+        return Err(violation(Table::Meta, "the counts do not match the heads"));
     }
-    check_sums(tables, &roster, &counted)
+    check_sums(tables, &roster, &counted_heads)
 }
 
 /// Checks that the sums on each basis and the numbers of units under review match these heads.
 fn check_sums<T: Tables>(
     tables: &T,
     roster: &Roster,
-    counted: &[(&Unit, Worksheet, Standing)],
+    counted_heads: &[(&Unit, Worksheet, Standing)],
 ) -> Result<(), Broken> {
     let scale = Scale::of(roster.counties());
     if rows::SCALE.get(tables)?.as_ref() != Some(&scale) {
-        return Err(broken(Table::Meta, "the scale does not match the counties"));
+        return Err(violation(
+            Table::Meta,
+            "the scale does not match the counties",
+        ));
     }
-    let missing = || broken(Table::File, "there are reports without rules");
-    let rules = rows::rules(tables)?.ok_or_else(missing)?;
-    let heads = counted
+    let no_rules = || violation(Table::File, "there are reports without rules");
+    let rules = rows::rules(tables)?.ok_or_else(no_rules)?;
+    let heads = counted_heads
         .iter()
         .map(|(unit, worksheet, standing)| CountedHead {
             unit,
@@ -231,12 +234,12 @@ fn check_sums<T: Tables>(
         (roster, &scale),
         &heads.clone().collect::<Vec<_>>(),
     )?;
-    for part in rules.parts() {
-        if let Some(contest) = part.contest() {
+    for contest_rules in rules.parts() {
+        if let Some(contest) = contest_rules.contest() {
             let has_contest =
                 |head: &CountedHead<'_>| rules.of_unit(head.unit).part(contest.id).is_some();
             let heads: Vec<_> = heads.clone().filter(has_contest).collect();
-            check_contest_sums(tables, part, (roster, &scale), &heads)?;
+            check_contest_sums(tables, contest_rules, (roster, &scale), &heads)?;
         }
     }
     Ok(())
@@ -255,28 +258,30 @@ fn check_contest_sums<T: Tables>(
         for head in heads {
             if let Some((unit, sheet)) = head.contribution(basis, rules) {
                 sums.add(unit, &sheet, rules, roster, scale)
-                    .map_err(|_| broken(Table::CountyTotal, "the heads cannot be added up"))?;
+                    .map_err(|_| violation(Table::CountyTotal, "the heads cannot be added up"))?;
             }
         }
         if totals::read(tables, (contest, basis))? != sums {
-            return Err(broken(
+            return Err(violation(
                 Table::CountyTotal,
                 "the sums do not match the heads",
             ));
         }
     }
-    let mut held = HeldUnits::default();
+    let mut held_units = HeldUnits::default();
     for CountedHead { unit, standing, .. } in heads {
         if *standing == Standing::Held {
             let count: &mut u64 = match &unit.kind {
-                Kind::Precinct { county, .. } => held.counties.entry(county.clone()).or_default(),
-                Kind::Satellite { pool } => held.pools.entry(pool.clone()).or_default(),
+                Kind::Precinct { county, .. } => {
+                    held_units.counties.entry(county.clone()).or_default()
+                }
+                Kind::Satellite { pool } => held_units.pools.entry(pool.clone()).or_default(),
             };
             *count = count.saturating_add(1);
         }
     }
-    if totals::held(tables, contest)? != held {
-        return Err(broken(
+    if totals::held_units(tables, contest)? != held_units {
+        return Err(violation(
             Table::AreaHeld,
             "the numbers of units under review do not match the heads",
         ));
@@ -287,8 +292,8 @@ fn check_contest_sums<T: Tables>(
 /// The figures of a head. Checks that they come from the leaf that the head's origin requires.
 fn figures_of<T: Tables>(tables: &T, unit: &UnitId, row: &HeadRow) -> Result<Worksheet, Broken> {
     let is_for_unit = |leaf: &Leaf| leaf.unit() == Some(unit);
-    let head = rows::content(tables, row.head.index)?;
-    let fits = is_for_unit(&head)
+    let head = rows::parsed_leaf(tables, row.head.index)?;
+    let is_valid = is_for_unit(&head)
         && match (row.origin, &*head) {
             (HeadOrigin::Submitted, Leaf::Submission(submission)) => {
                 submission.seq == row.head.seq && row.figures == row.head.index
@@ -297,16 +302,19 @@ fn figures_of<T: Tables>(tables: &T, unit: &UnitId, row: &HeadRow) -> Result<Wor
                 count.adopt == Answered::Yes && row.figures == row.head.index
             }
             (HeadOrigin::Taken, Leaf::Review(review)) => {
-                let taken = rows::leaf(tables, row.figures)?.unwrap_or_default();
-                is_for_unit(&*rows::content(tables, row.figures)?)
-                    && review.decision == Decision::Take(merkle::leaf_hash(&taken))
+                let taken_leaf = rows::leaf(tables, row.figures)?.unwrap_or_default();
+                is_for_unit(&*rows::parsed_leaf(tables, row.figures)?)
+                    && review.decision == Decision::Take(merkle::leaf_hash(&taken_leaf))
             }
             (HeadOrigin::Submitted | HeadOrigin::Taken | HeadOrigin::Adopted, _) => false,
         };
-    if fits {
+    if is_valid {
         Ok(rows::figures_of(tables, row)?)
     } else {
-        Err(broken(Table::UnitSheet, "a head does not match its leaf"))
+        Err(violation(
+            Table::UnitSheet,
+            "a head does not match its leaf",
+        ))
     }
 }
 
@@ -318,10 +326,10 @@ fn check_same_rows<T: Tables>(tables: &T, replayed: &impl Tables) -> Result<(), 
         .copied()
         .filter(|table| table.origin() == Origin::Leaves)
     {
-        let ours = rows::scan(tables, table, &[], usize::MAX, row)?;
-        let theirs = rows::scan(replayed, table, &[], usize::MAX, row)?;
-        if ours != theirs {
-            return Err(broken(table, "its rows differ from those of a replay"));
+        let stored_rows = rows::scan(tables, table, &[], usize::MAX, row)?;
+        let replayed_rows = rows::scan(replayed, table, &[], usize::MAX, row)?;
+        if stored_rows != replayed_rows {
+            return Err(violation(table, "its rows differ from those of a replay"));
         }
     }
     Ok(())

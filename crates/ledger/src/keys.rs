@@ -10,7 +10,7 @@ use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Revoke, Role};
 use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::draft::Draft;
-use crate::intake::Authentic;
+use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::person;
 use crate::rows::history::UnitEvent;
@@ -26,13 +26,13 @@ const MIN_REGISTRARS: usize = 2;
 /// signers.
 pub(crate) fn enrol<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     enrol: &Enrol,
 ) -> Result<Outcome, ApplyError> {
     let place = enrol.place.clone();
     let key = KeyReference::from(&enrol.key);
-    let known = rows::KEYS.get(draft, &key)?;
-    if known.as_ref().is_some_and(|row| row.revoked.is_some()) {
+    let old_row = rows::KEYS.get(draft, &key)?;
+    if old_row.as_ref().is_some_and(|row| row.revoked.is_some()) {
         return Err(Refusal::RevokedKey.into());
     }
     if has_other_identity(draft, &enrol.key, &place)? {
@@ -44,34 +44,34 @@ pub(crate) fn enrol<T: Tables>(
         return Err(Refusal::Malformed { line, what }.into());
     }
     person::check_enrolment(draft, enrol)?;
-    let replaced = match &enrol.replaces {
+    let old_key = match &enrol.replaces {
         Some(reference) => Some(replaced_key(draft, reference, &place)?),
         None => None,
     };
 
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     if let Place::Slot { unit, .. } = &place {
         draft.add_event(unit, UnitEvent::Enrolled);
     }
-    if let Some((replaced, mut row)) = replaced {
-        row.end(&place);
-        draft.put(rows::KEYS, &replaced, row);
+    if let Some((old_key, mut row)) = old_key {
+        row.end_grant(&place);
+        draft.put(rows::KEYS, &old_key, row);
     }
-    let registrars_change = place == Place::Role(Role::Registrar);
-    grant(draft, &enrol.key, place)?;
+    let is_registrar = place == Place::Role(Role::Registrar);
+    add_grant(draft, &enrol.key, place)?;
     // Replacing a registrar by a key that is a registrar already leaves one fewer.
-    if registrars_change && below_min_registrars(registrars(draft)?) {
+    if is_registrar && below_min_registrars(registrar_count(draft)?) {
         return Err(Refusal::FewRegistrars.into());
     }
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 /// Revokes a key for every place, from the next leaf on. If it was stolen, its earlier signatures are in doubt, and the
 /// units that they concern come under review.
 pub(crate) fn revoke<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     revoke: &Revoke,
 ) -> Result<Outcome, ApplyError> {
     let key = &revoke.key;
@@ -85,12 +85,12 @@ pub(crate) fn revoke<T: Tables>(
         return Err(Refusal::FewRegistrars.into());
     }
 
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     // A key once in doubt stays in doubt.
     row.revoked = Some(match (row.revoked, revoke.earlier) {
-        (Some(Revocation::Doubted(by)), _) => Revocation::Doubted(by),
-        (Some(Revocation::Stands) | None, Earlier::Doubt) => Revocation::Doubted(leaf.index),
-        (Some(Revocation::Stands) | None, Earlier::Stand) => Revocation::Stands,
+        (Some(Revocation::Doubted(leaf)), _) => Revocation::Doubted(leaf),
+        (Some(Revocation::Trusted) | None, Earlier::Doubt) => Revocation::Doubted(leaf.index),
+        (Some(Revocation::Trusted) | None, Earlier::Stand) => Revocation::Trusted,
     });
     draft.put(rows::KEYS, key, row.clone());
     for grant in &row.grants {
@@ -104,12 +104,12 @@ pub(crate) fn revoke<T: Tables>(
             if let Some(unit) = rows::UNITS.get(draft, &id)? {
                 draft.add_event(&id, UnitEvent::Doubted);
                 let sheet = rows::sheet(draft, &id)?;
-                assess::settle(draft, &unit, &rules, sheet, None)?;
+                assess::update(draft, &unit, &rules, sheet, None)?;
             }
         }
     }
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 /// Records the use of a spare key. Its first leaf suspends the chair's key, because from then on the two keys could be
@@ -129,7 +129,7 @@ pub(crate) fn record_spare_use<T: Tables>(
     let Some(mut row) = rows::KEYS.get(draft, &signer.key)? else {
         return Ok(());
     };
-    if !row.take_first_use(&spare) {
+    if !row.mark_used(&spare) {
         return Ok(());
     }
     draft.put(rows::KEYS, &signer.key, row);
@@ -171,7 +171,7 @@ pub(crate) fn slot_name<T: Tables>(tables: &T, unit: &UnitId, slot: Slot) -> Res
 }
 
 /// Grants a key a place, or makes an earlier grant active again.
-pub(crate) fn grant<T: Tables>(
+pub(crate) fn add_grant<T: Tables>(
     draft: &mut Draft<'_, T>,
     key: &VerifierKey,
     place: Place,
@@ -186,20 +186,20 @@ pub(crate) fn grant<T: Tables>(
 }
 
 /// Ends a key's grant for a place.
-pub(crate) fn end<T: Tables>(
+pub(crate) fn end_grant<T: Tables>(
     draft: &mut Draft<'_, T>,
     key: &KeyReference,
     place: &Place,
 ) -> Result<(), Fault> {
     if let Some(mut row) = rows::KEYS.get(draft, key)? {
-        row.end(place);
+        row.end_grant(place);
         draft.put(rows::KEYS, key, row);
     }
     Ok(())
 }
 
 /// The number of active registrars.
-pub(crate) fn registrars<T: Tables>(tables: &T) -> Result<usize, Fault> {
+pub(crate) fn registrar_count<T: Tables>(tables: &T) -> Result<usize, Fault> {
     let registrar = Place::Role(Role::Registrar);
     let keys = rows::KEYS.all(tables)?;
     Ok(keys
@@ -216,10 +216,10 @@ pub(crate) const fn below_min_registrars(registrars: usize) -> bool {
 fn registrars_without<T: Tables>(tables: &T, key: &KeyReference) -> Result<usize, Fault> {
     let registrar = Place::Role(Role::Registrar);
     let keys = rows::KEYS.all(tables)?;
-    let others = keys
+    let other_keys = keys
         .iter()
         .filter(|(other, row)| other != key && row.is_active(&registrar));
-    Ok(others.count())
+    Ok(other_keys.count())
 }
 
 /// The key that a note replaces. It must have a grant for the place.
@@ -247,11 +247,11 @@ fn has_other_identity<T: Tables>(
     key: &VerifierKey,
     place: &Place,
 ) -> Result<bool, Fault> {
-    let public = public_part(&key.to_string()).map(ToString::to_string);
+    let public_key = public_part(&key.to_string()).map(ToString::to_string);
     let name = KeyReference::from(key);
     let keys = rows::KEYS.all(tables)?;
     Ok(keys.iter().any(|(other, row)| {
-        public_part(&row.vkey.text) == public.as_deref()
+        public_part(&row.vkey.text) == public_key.as_deref()
             && (*other != name || row.grants.iter().any(|grant| grant.place != *place))
     }))
 }
@@ -265,13 +265,13 @@ pub(crate) fn public_part(vkey: &str) -> Option<&str> {
 fn units_signed_by<T: Tables>(tables: &T, key: &KeyReference) -> Result<BTreeSet<UnitId>, Fault> {
     let mut units = BTreeSet::new();
     for (_, index) in rows::SIGNER_IDS.with_prefix(tables, key)? {
-        units.extend(rows::content(tables, index)?.unit().cloned());
+        units.extend(rows::parsed_leaf(tables, index)?.unit().cloned());
     }
     Ok(units)
 }
 
 impl KeyRow {
-    fn end(&mut self, place: &Place) {
+    fn end_grant(&mut self, place: &Place) {
         if let Some(grant) = self.grants.iter_mut().find(|grant| grant.place == *place) {
             grant.state = GrantState::Ended;
         }
@@ -292,7 +292,7 @@ impl KeyRow {
     }
 
     /// Marks the grant as used. Returns whether this was its first use.
-    fn take_first_use(&mut self, place: &Place) -> bool {
+    fn mark_used(&mut self, place: &Place) -> bool {
         let mut grants = self.grants.iter_mut();
         let unused = grants.find(|grant| grant.place == *place && grant.usage == Usage::Unused);
         match unused {

@@ -16,70 +16,70 @@ use receipt::leaf::{Activate, KeyReference, Place};
 use receipt::{Effect, Manifest, NodeLine, PersonKey, Policy};
 
 use crate::apply_error::ApplyError;
-use crate::codec::Bytes;
+use crate::codec::RawBytes;
 use crate::draft::Draft;
 use crate::embargo::misplaced_reader;
 use crate::examined::KnownKeys;
-use crate::intake::Authentic;
+use crate::intake::AuthenticAct;
 use crate::keys;
 use crate::outcome::Outcome;
 use crate::rows::{self, Area, GrantState, ManifestRow, VoucherRow};
 use crate::tables::{Fault, Table, Tables};
 
-/// Puts a manifest version in force. `sent` are the files that came with it.
+/// Puts a manifest version in force. `sent_files` are the files that came with it.
 pub(crate) fn put_in_force<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     manifest: &Manifest,
-    sent: &[Vec<u8>],
+    sent_files: &[Vec<u8>],
 ) -> Result<Outcome, ApplyError> {
-    let before = rows::manifest_in_force(draft)?;
-    if let Some(before) = &before {
-        check_succession(draft, before, manifest, &authentic.text_hash)?;
+    let previous = rows::manifest_in_force(draft)?;
+    if let Some(previous) = &previous {
+        check_succession(draft, previous, manifest, &act.text_hash)?;
     }
-    let files = Files::gather(draft, manifest, sent)?;
-    let roll = parse_roll(&authentic.known, manifest, &files)?;
+    let files = Files::gather(draft, manifest, sent_files)?;
+    let roll = parse_roll(&act.known_keys, manifest, &files)?;
 
-    let leaf = draft.append_note(authentic)?;
-    let old_keys = match &before {
+    let leaf = draft.append_note(act)?;
+    let old_keys = match &previous {
         None => {
-            create_election(draft, authentic, manifest, &files);
+            create_election(draft, act, manifest, &files);
             Vec::new()
         }
-        Some(before) => keys_in_version(draft, before)?,
+        Some(previous) => keys_in_version(draft, previous)?,
     };
     change_keys(draft, &old_keys, &unique_keys(manifest, &roll)?)?;
-    change_vouchers(draft, before.as_ref(), &roll)?;
-    if keys::below_min_registrars(keys::registrars(draft)?) {
+    change_vouchers(draft, previous.as_ref(), &roll)?;
+    if keys::below_min_registrars(keys::registrar_count(draft)?) {
         return Err(Refusal::FewRegistrars.into());
     }
-    for (hash, bytes) in files.named {
-        draft.put(rows::FILES, &hash, Bytes(bytes));
+    for (hash, bytes) in files.by_hash {
+        draft.put(rows::FILES, &hash, RawBytes(bytes));
     }
     // Intake cannot check version 1, which brings the rules.
-    if let Some(refusal) = misplaced_reader(draft, &authentic.leaf)? {
+    if let Some(refusal) = misplaced_reader(draft, &act.leaf)? {
         return Err(refusal.into());
     }
     draft.set(rows::VERSION, manifest.version);
     let row = ManifestRow {
         index: leaf.index,
-        text_hash: authentic.text_hash,
+        text_hash: act.text_hash,
     };
     draft.put(rows::MANIFESTS, &manifest.version, row);
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 /// Allows a later version that was signed before the night to be appended.
 pub(crate) fn activate<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     activate: &Activate,
 ) -> Result<Outcome, ApplyError> {
-    let leaf = draft.append_note(authentic)?;
-    draft.put(rows::ACTIVATED, &activate.manifest, leaf.index);
+    let leaf = draft.append_note(act)?;
+    draft.put(rows::ACTIVATIONS, &activate.manifest, leaf.index);
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 fn bad_manifest(what: impl Into<String>) -> ApplyError {
@@ -89,26 +89,26 @@ fn bad_manifest(what: impl Into<String>) -> ApplyError {
 /// Checks that a version may follow the one in force.
 fn check_succession<T: Tables>(
     draft: &Draft<'_, T>,
-    before: &Manifest,
+    previous: &Manifest,
     manifest: &Manifest,
-    text: &Hash,
+    text_hash: &Hash,
 ) -> Result<(), ApplyError> {
-    if before.version.checked_add(1) != Some(manifest.version) {
+    if previous.version.checked_add(1) != Some(manifest.version) {
         return Err(bad_manifest(format!(
             "version {} is in force",
-            before.version
+            previous.version
         )));
     }
-    let in_force = rows::MANIFESTS
-        .get(draft, &before.version)?
+    let current_hash = rows::MANIFESTS
+        .get(draft, &previous.version)?
         .map(|row| row.text_hash);
-    if manifest.previous != in_force {
+    if manifest.previous != current_hash {
         return Err(bad_manifest("`previous` is not the version in force"));
     }
-    if manifest.rules != before.rules || manifest.roster != before.roster {
+    if manifest.rules != previous.rules || manifest.roster != previous.roster {
         return Err(bad_manifest("rules and roster stay those of version 1"));
     }
-    if manifest.kind != before.kind {
+    if manifest.kind != previous.kind {
         return Err(bad_manifest(
             "a rehearsal cannot become a live election, or the reverse",
         ));
@@ -120,16 +120,16 @@ fn check_succession<T: Tables>(
                 "the recovered log is not the one before this leaf",
             ));
         }
-        Some(recovered) if recovered.origin != before.origin => {
+        Some(recovered) if recovered.origin != previous.origin => {
             return Err(bad_manifest("the recovered origin is not the one in force"));
         }
-        None if manifest.origin != before.origin => {
+        None if manifest.origin != previous.origin => {
             return Err(bad_manifest("only a recovered log has a new origin"));
         }
         Some(_) | None => {}
     }
     check_node_names(draft, manifest)?;
-    if manifest.effect == Effect::OnceActivated && !rows::ACTIVATED.has(draft, text)? {
+    if manifest.effect == Effect::OnceActivated && !rows::ACTIVATIONS.has(draft, text_hash)? {
         return Err(Refusal::NotActivated.into());
     }
     Ok(())
@@ -144,7 +144,7 @@ fn check_node_names<T: Tables>(
     for (_, row) in rows::MANIFESTS.all(draft)? {
         let earlier = rows::manifest_at_leaf(draft, row.index)?;
         for old in earlier.nodes.iter().chain(&earlier.spares) {
-            let clashes = |new: &NodeLine| {
+            let conflicts = |new: &NodeLine| {
                 if earlier.origin == manifest.origin {
                     (new.ordinal == old.ordinal || new.id == old.id) && new != old
                 } else {
@@ -152,7 +152,7 @@ fn check_node_names<T: Tables>(
                         || new.cosigner.public_bytes() == old.cosigner.public_bytes()
                 }
             };
-            if manifest.nodes.iter().chain(&manifest.spares).any(clashes) {
+            if manifest.nodes.iter().chain(&manifest.spares).any(conflicts) {
                 return Err(bad_manifest(format!(
                     "ordinal {}, id `{}` or its keys were another node's in version {}",
                     old.ordinal, old.id, earlier.version
@@ -167,7 +167,7 @@ fn check_node_names<T: Tables>(
 #[derive(Debug)]
 struct Files {
     /// The files that the manifest names, by hash.
-    named: BTreeMap<Hash, Vec<u8>>,
+    by_hash: BTreeMap<Hash, Vec<u8>>,
     roster: Roster,
     roll: Roll,
 }
@@ -177,13 +177,13 @@ impl Files {
     fn gather<T: Tables>(
         draft: &Draft<'_, T>,
         manifest: &Manifest,
-        sent: &[Vec<u8>],
+        sent_files: &[Vec<u8>],
     ) -> Result<Self, ApplyError> {
-        let sent: BTreeMap<Hash, &Vec<u8>> = sent
+        let sent_files: BTreeMap<Hash, &Vec<u8>> = sent_files
             .iter()
             .map(|file| (merkle::sha256(file), file))
             .collect();
-        let mut named = BTreeMap::new();
+        let mut by_hash = BTreeMap::new();
         for hash in [
             manifest.rules,
             manifest.roster.hash,
@@ -191,14 +191,14 @@ impl Files {
             manifest.receipt_policy,
             manifest.final_policy,
         ] {
-            let file = match sent.get(&hash) {
+            let file = match sent_files.get(&hash) {
                 Some(file) => (*file).clone(),
                 None => rows::file(draft, &hash)?.ok_or(Refusal::MissingFile)?,
             };
-            named.insert(hash, file);
+            by_hash.insert(hash, file);
         }
         let text = |hash: &Hash| {
-            let bytes = named.get(hash).map(Vec::as_slice).unwrap_or_default();
+            let bytes = by_hash.get(hash).map(Vec::as_slice).unwrap_or_default();
             core::str::from_utf8(bytes).unwrap_or_default()
         };
         let rules = Rules::parse(text(&manifest.rules))
@@ -226,7 +226,7 @@ impl Files {
         check_count("roster", manifest.roster.count, roster.unit_count())?;
         check_count("roll", manifest.roll.count, roll.line_count())?;
         Ok(Self {
-            named,
+            by_hash,
             roster,
             roll,
         })
@@ -297,12 +297,12 @@ fn parse_roll(
 /// Creates the election and its units from version 1.
 fn create_election<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     manifest: &Manifest,
     files: &Files,
 ) {
     draft.set(rows::ELECTION, manifest.header.election.clone());
-    draft.set(rows::GENESIS, authentic.text_hash);
+    draft.set(rows::GENESIS, act.text_hash);
     draft.set(rows::RULES, manifest.rules);
     // Roster acts of the night change units and their delegates, never a county's numbers.
     draft.set(rows::SCALE, Scale::of(files.roster.counties()));
@@ -324,9 +324,9 @@ fn create_election<T: Tables>(
 type ListedKey = (VerifierKey, Place);
 
 fn unique_keys(manifest: &Manifest, roll: &ParsedRoll) -> Result<Vec<ListedKey>, ApplyError> {
-    let listed = listed(manifest, roll.keys.iter().cloned());
+    let listed_keys = listed_keys(manifest, roll.keys.iter().cloned());
     let mut public_keys = BTreeSet::new();
-    for (key, _) in &listed {
+    for (key, _) in &listed_keys {
         if !public_keys.insert(*key.public_bytes()) {
             return Err(bad_manifest(format!(
                 "the key of `{}` is listed twice",
@@ -334,7 +334,7 @@ fn unique_keys(manifest: &Manifest, roll: &ParsedRoll) -> Result<Vec<ListedKey>,
             )));
         }
     }
-    Ok(listed)
+    Ok(listed_keys)
 }
 
 /// The keys that the version in force and its roll list.
@@ -350,11 +350,11 @@ fn keys_in_version<T: Tables>(
         })?;
         chairs.push((unit.clone(), slot, key));
     }
-    Ok(listed(manifest, chairs))
+    Ok(listed_keys(manifest, chairs))
 }
 
 /// The people of a manifest, then the chairs of its roll.
-fn listed(
+fn listed_keys(
     manifest: &Manifest,
     chairs: impl IntoIterator<Item = (UnitId, Slot, VerifierKey)>,
 ) -> Vec<ListedKey> {
@@ -386,21 +386,25 @@ fn change_keys<T: Tables>(
     let old_set: BTreeSet<&ListedKey> = old.iter().collect();
     let new_set: BTreeSet<&ListedKey> = new.iter().collect();
     for (key, place) in old_set.difference(&new_set) {
-        keys::end(draft, &KeyReference::from(key), place)?;
+        keys::end_grant(draft, &KeyReference::from(key), place)?;
     }
     let names = names_of_keys(draft)?;
     for (key, place) in new_set.difference(&old_set) {
         let name = KeyReference::from(key);
         let vkey = key.to_string();
-        let others = keys::public_part(&vkey).and_then(|public| names.get(public));
-        if let Some(other) = others.into_iter().flatten().find(|other| **other != name) {
+        let names_of_key = keys::public_part(&vkey).and_then(|public| names.get(public));
+        if let Some(other) = names_of_key
+            .into_iter()
+            .flatten()
+            .find(|other| **other != name)
+        {
             let other = &other.name;
             return Err(bad_manifest(format!(
                 "the key of `{}` is known as that of `{other}`",
                 name.name
             )));
         }
-        keys::grant(draft, key, place.clone())?;
+        keys::add_grant(draft, key, place.clone())?;
     }
     Ok(())
 }
@@ -410,12 +414,12 @@ fn change_keys<T: Tables>(
 fn names_of_keys<T: Tables>(tables: &T) -> Result<BTreeMap<String, Vec<KeyReference>>, Fault> {
     let mut names: BTreeMap<String, Vec<KeyReference>> = BTreeMap::new();
     for (name, row) in rows::KEYS.all(tables)? {
-        let ended = row.revoked.is_none()
+        let is_ended = row.revoked.is_none()
             && row
                 .grants
                 .iter()
                 .all(|grant| grant.state == GrantState::Ended);
-        if let Some(public) = keys::public_part(&row.vkey.text).filter(|_| !ended) {
+        if let Some(public) = keys::public_part(&row.vkey.text).filter(|_| !is_ended) {
             names.entry(public.to_string()).or_default().push(name);
         }
     }
@@ -425,12 +429,12 @@ fn names_of_keys<T: Tables>(tables: &T) -> Result<BTreeMap<String, Vec<KeyRefere
 /// Adds vouchers that are newly listed, and removes unused ones that are no longer listed.
 fn change_vouchers<T: Tables>(
     draft: &mut Draft<'_, T>,
-    before: Option<&Manifest>,
+    previous: Option<&Manifest>,
     roll: &ParsedRoll,
 ) -> Result<(), ApplyError> {
     let mut old_set = BTreeSet::new();
-    if let Some(before) = before {
-        for (unit, hash) in stored_roll(draft, before)?.vouchers() {
+    if let Some(previous) = previous {
+        for (unit, hash) in stored_roll(draft, previous)?.vouchers() {
             if let Some(hash) = b64::decode_hash(hash) {
                 old_set.insert((unit.clone(), hash));
             }

@@ -2,11 +2,11 @@
 //! commands.
 //!
 //! ```text
-//! outcome   small kind (1 recorded, 2 corrected, 3 rival, 4 superseded, 5 already recorded,
+//! outcome   byte kind (1 recorded, 2 corrected, 3 rival, 4 superseded, 5 already recorded,
 //!           6 applied, 7 refused, 8 stray), then leaf, head or option head, refusal as the kind has them
 //! leaf      number index, hash
 //! head      number index, hash, number seq
-//! refusal   small index of its code in `Refusal::ALL_CODES`, then its fields in order
+//! refusal   byte index of its code in `Refusal::ALL_CODES`, then its fields in order
 //! ```
 
 use alloc::vec::Vec;
@@ -24,9 +24,9 @@ enum HeadForm {
     None,
 }
 
-const REFUSED: u8 = 7;
+const REFUSED_KIND: u8 = 7;
 
-fn kind(effect: Effect) -> (u8, HeadForm) {
+fn wire_form(effect: Effect) -> (u8, HeadForm) {
     match effect {
         Effect::Recorded => (1, HeadForm::Head),
         Effect::Corrected => (2, HeadForm::Head),
@@ -44,8 +44,8 @@ impl Outcome {
         let mut writer = Writer::new();
         match self {
             Self::Recorded { effect, leaf, head } => {
-                let (kind, form) = kind(*effect);
-                leaf.write(writer.small(kind));
+                let (kind, form) = wire_form(*effect);
+                leaf.write(writer.byte(kind));
                 match (form, head) {
                     (HeadForm::Head, Some(head)) => head.write(&mut writer),
                     (HeadForm::None, _) => {}
@@ -54,7 +54,7 @@ impl Outcome {
                 }
             }
             Self::Refused { refusal, head } => {
-                refusal.write(writer.small(REFUSED));
+                refusal.write(writer.byte(REFUSED_KIND));
                 head.write(&mut writer);
             }
         }
@@ -63,21 +63,21 @@ impl Outcome {
 
     /// Decodes the bytes of [`Outcome::encode`]. The error describes what is wrong with other bytes.
     pub fn decode(bytes: &[u8]) -> Result<Self, &'static str> {
-        Reader::whole(bytes, |reader| {
-            let number = reader.small()?;
-            if number == REFUSED {
+        Reader::read_all(bytes, |reader| {
+            let number = reader.byte()?;
+            if number == REFUSED_KIND {
                 return Ok(Self::Refused {
                     refusal: Coded::read(reader)?,
                     head: Coded::read(reader)?,
                 });
             }
             let mut effects = Effect::ALL.into_iter();
-            let effect = effects.find(|effect| kind(*effect).0 == number);
+            let effect = effects.find(|effect| wire_form(*effect).0 == number);
             let effect = effect.ok_or("an unknown outcome")?;
             Ok(Self::Recorded {
                 effect,
                 leaf: LeafRef::read(reader)?,
-                head: match kind(effect).1 {
+                head: match wire_form(effect).1 {
                     HeadForm::Head => Some(Head::read(reader)?),
                     HeadForm::Optional => Coded::read(reader)?,
                     HeadForm::None => None,
@@ -93,11 +93,11 @@ impl Coded for Refusal {
         let position = codes.position(|code| *code == self.code());
         let position = position.and_then(|position| u8::try_from(position).ok());
         // A code outside the list cannot be decoded; the reader reports that.
-        self.write_values(writer.small(position.unwrap_or(u8::MAX)));
+        self.write_values(writer.byte(position.unwrap_or(u8::MAX)));
     }
 
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let position = usize::from(reader.small()?);
+        let position = usize::from(reader.byte()?);
         let code = Self::ALL_CODES.get(position).copied().unwrap_or_default();
         Self::read_values(code, reader)
     }
@@ -189,7 +189,7 @@ mod tests {
         let (leaf, head) = leaf_and_head();
         let mut outcomes = Vec::new();
         for effect in Effect::ALL {
-            let heads = match kind(effect).1 {
+            let heads = match wire_form(effect).1 {
                 HeadForm::Head => vec![Some(head)],
                 HeadForm::Optional => vec![Some(head), None],
                 HeadForm::None => vec![None],

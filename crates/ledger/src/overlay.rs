@@ -9,7 +9,7 @@ use merkle::Hash;
 use note::{SignatureLine, VerifierKey};
 
 use crate::changes::{Changes, Row};
-use crate::rows::history::Moves;
+use crate::rows::history::PendingChanges;
 use crate::tables::{Fault, Table, Tables, Visit};
 use crate::value::{Shared, Value};
 
@@ -20,7 +20,7 @@ pub struct Overlay<'a, T> {
     /// In the order of [`Table::ALL`].
     rows: Box<[PendingRows; Table::ALL.len()]>,
     /// What the current leaf does to units.
-    pub(crate) moves: Moves,
+    pub(crate) unit_changes: PendingChanges,
 }
 
 /// The changed rows of one table, by key.
@@ -31,7 +31,7 @@ struct PendingRow {
     /// `None` if the row is deleted.
     value: Option<Value>,
     /// Written since the last [`Overlay::seal`].
-    fresh: bool,
+    is_unsealed: bool,
 }
 
 impl<'a, T: Tables> Overlay<'a, T> {
@@ -40,7 +40,7 @@ impl<'a, T: Tables> Overlay<'a, T> {
         Self {
             base,
             rows: Box::new([const { PendingRows::new() }; Table::ALL.len()]),
-            moves: Moves::default(),
+            unit_changes: PendingChanges::default(),
         }
     }
 
@@ -64,39 +64,42 @@ impl<'a, T: Tables> Overlay<'a, T> {
 
     /// Changes one row.
     pub(crate) fn set_row(&mut self, table: Table, key: Vec<u8>, value: Option<Value>) {
-        let row = PendingRow { value, fresh: true };
+        let row = PendingRow {
+            value,
+            is_unsealed: true,
+        };
         if let Some(rows) = self.rows.get_mut(table.position()) {
             rows.insert(key, row);
         }
     }
 
     /// The rows changed since the last [`Overlay::seal`], in ascending order of table and key.
-    pub(crate) fn fresh(&self) -> impl Iterator<Item = (Table, &[u8], Option<&[u8]>)> {
+    pub(crate) fn unsealed_rows(&self) -> impl Iterator<Item = (Table, &[u8], Option<&[u8]>)> {
         let tables = Table::ALL.iter().zip(self.rows.iter());
         tables
             .filter(|(_, rows)| !rows.is_empty())
             .flat_map(|(table, rows)| {
-                let fresh = rows.iter().filter(|(_, row)| row.fresh);
-                fresh.map(|(key, row)| (*table, key.as_slice(), row.value.as_deref()))
+                let rows = rows.iter().filter(|(_, row)| row.is_unsealed);
+                rows.map(|(key, row)| (*table, key.as_slice(), row.value.as_deref()))
             })
     }
 
-    /// Marks all rows so far as no longer fresh.
+    /// Marks all rows so far as sealed.
     pub(crate) fn seal(&mut self) {
         for row in self.rows.iter_mut().flat_map(BTreeMap::values_mut) {
-            row.fresh = false;
+            row.is_unsealed = false;
         }
     }
 
     /// The overlay's change of a row, if there is one.
-    fn pending(&self, table: Table, key: &[u8]) -> Option<&Option<Value>> {
+    fn pending_value(&self, table: Table, key: &[u8]) -> Option<&Option<Value>> {
         Some(&self.rows.get(table.position())?.get(key)?.value)
     }
 }
 
 impl<T: Tables> Tables for Overlay<'_, T> {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
-        match self.pending(table, key) {
+        match self.pending_value(table, key) {
             Some(value) => Ok(value.clone()),
             None => self.base.read(table, key),
         }

@@ -24,25 +24,25 @@ pub(crate) fn check_operator<T: Tables>(
     if !RuleLevel::OTHERS_WORK.applies_with_safeguards(tables)? {
         return Ok(());
     }
-    let (mut entries, mut paper) = (0_usize, None);
+    let (mut entry_count, mut paper_entry) = (0_usize, None);
     for index in trail(tables, unit)? {
-        if let Leaf::Attest(entry) = &*rows::content(tables, index)?
+        if let Leaf::Attest(entry) = &*rows::parsed_leaf(tables, index)?
             && signers_of_leaf(tables, index)?
                 .iter()
                 .any(|it| is_same_person(it, key))
         {
-            entries = entries.saturating_add(1);
-            paper = paper.max((entry.channel == Channel::Paper).then_some(index));
+            entry_count = entry_count.saturating_add(1);
+            paper_entry = paper_entry.max((entry.channel == Channel::Paper).then_some(index));
         }
     }
-    let differs = match (paper, rows::sheet(tables, unit)?.head) {
-        (Some(paper), Some(head)) => differs_from(
-            &attested_figures(tables, paper)?,
+    let differs = match (paper_entry, rows::sheet(tables, unit)?.head) {
+        (Some(paper_entry), Some(head)) => differs_from(
+            &attested_figures(tables, paper_entry)?,
             &rows::figures_of(tables, &head)?,
         ),
         (None, _) | (_, None) => false,
     };
-    if differs || entries >= MAX_RIVALS {
+    if differs || entry_count >= MAX_RIVALS {
         return Err(Refusal::TooMany.into());
     }
     Ok(())
@@ -50,14 +50,17 @@ pub(crate) fn check_operator<T: Tables>(
 
 /// Whether a review could overturn two people. One reviewer decides only between two people who differ, about a precinct
 /// that was never confirmed, and while the night is open.
-pub(crate) fn may_overturn_two<T: Tables>(tables: &T, review: &Review) -> Result<bool, Fault> {
+pub(crate) fn may_overturn_two_people<T: Tables>(
+    tables: &T,
+    review: &Review,
+) -> Result<bool, Fault> {
     let decides = matches!(review.decision, Decision::Accept | Decision::Take(_));
     if !decides || !RuleLevel::OTHERS_WORK.applies_with_safeguards(tables)? {
         return Ok(false);
     }
     let mut people: Vec<KeyReference> = Vec::new();
     for index in trail(tables, &review.unit)? {
-        let leaf = rows::content(tables, index)?;
+        let leaf = rows::parsed_leaf(tables, index)?;
         if leaf.unit() != Some(&review.unit) || matches!(*leaf, Leaf::Dispute(_)) {
             continue;
         }
@@ -78,7 +81,7 @@ pub(crate) fn may_overturn_two<T: Tables>(tables: &T, review: &Review) -> Result
             }
         }
     }
-    Ok(people.len() > 2 || rows::CLOSED.get(tables)?.is_some())
+    Ok(people.len() > 2 || rows::FIRST_CLOSE.get(tables)?.is_some())
 }
 
 fn trail<T: Tables>(tables: &T, unit: &UnitId) -> Result<impl Iterator<Item = LeafIndex>, Fault> {

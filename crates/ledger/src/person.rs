@@ -54,8 +54,8 @@ pub(crate) fn is_same_person(one: &KeyReference, other: &KeyReference) -> bool {
         return true;
     }
     match (parse_person(&one.name), parse_person(&other.name)) {
-        (Some((one, first)), Some((other, second))) => {
-            one == other && (first, second) != (Naming::Desk, Naming::Desk)
+        (Some((one, naming)), Some((other, other_naming))) => {
+            one == other && (naming, other_naming) != (Naming::Desk, Naming::Desk)
         }
         (None, _) | (_, None) => false,
     }
@@ -65,7 +65,7 @@ pub(crate) fn is_same_person(one: &KeyReference, other: &KeyReference) -> bool {
 ///
 /// Nothing shows whose key file it is, so a key file and a desk's key may be one person's. With safeguards they count
 /// together only for a hold: the emergency stop must always work.
-pub(crate) fn signers<'k, T: Tables>(
+pub(crate) fn count_people<'k, T: Tables>(
     tables: &T,
     leaf: &Leaf,
     keys: impl ExactSizeIterator<Item = &'k KeyReference>,
@@ -75,13 +75,13 @@ pub(crate) fn signers<'k, T: Tables>(
     if !has_safeguards && !RuleChange::OnePersonOneSigner.holds(tables)? {
         return Ok(count);
     }
-    let at_desks: Vec<_> = keys.filter_map(|key| parse_person(&key.name)).collect();
-    let files = count.saturating_sub(at_desks.len());
-    let people: BTreeSet<_> = at_desks.into_iter().map(|(person, _)| person).collect();
+    let desk_keys: Vec<_> = keys.filter_map(|key| parse_person(&key.name)).collect();
+    let key_files = count.saturating_sub(desk_keys.len());
+    let people: BTreeSet<_> = desk_keys.into_iter().map(|(person, _)| person).collect();
     Ok(if has_safeguards && !matches!(leaf, Leaf::Hold(_)) {
-        files.max(people.len())
+        key_files.max(people.len())
     } else {
-        files.saturating_add(people.len())
+        key_files.saturating_add(people.len())
     })
 }
 
@@ -92,8 +92,9 @@ pub(crate) fn check_enrolment<T: Tables>(tables: &T, enrol: &Enrol) -> Result<()
         return Ok(());
     };
     let key = KeyReference::from(&enrol.key);
-    let mut named = rows::keys_named(tables, name.as_str())?.into_iter();
-    if RuleChange::OnePersonOneSigner.holds(tables)? && named.any(|(known, _)| known != key) {
+    let mut same_name = rows::keys_named(tables, name.as_str())?.into_iter();
+    if RuleChange::OnePersonOneSigner.holds(tables)? && same_name.any(|(old_key, _)| old_key != key)
+    {
         let what = alloc::format!(
             "this person has a key already; another must be named `{}/person/{}`",
             person.election,

@@ -32,8 +32,9 @@ pub fn as_if_signed<'a, T: Tables>(tables: &'a T, leaf: &Leaf) -> Result<Preview
         return Ok(Preview::Unknown);
     }
     let mut draft = Draft::new(tables);
-    let applied = intake::unsigned(tables, leaf).and_then(|act| apply::act(&mut draft, &act, &[]));
-    match applied {
+    let result =
+        intake::admit_unsigned(tables, leaf).and_then(|act| apply::dispatch(&mut draft, &act, &[]));
+    match result {
         Ok(_) => Ok(Preview::Recorded(draft)),
         Err(ApplyError::Refused(refusal)) => Ok(Preview::Refused(refusal)),
         Err(ApplyError::Fault(fault)) => Err(fault),
@@ -56,10 +57,10 @@ pub fn as_if_each_decided<'a, 's, T: Tables>(
     release: Release,
 ) -> Result<Overlay<'a, T>, Fault> {
     let mut draft = Overlay::new(tables);
-    let next = rows::FRONTIER.get(&draft)?.unwrap_or_default().size();
+    let next_index = rows::FRONTIER.get(&draft)?.unwrap_or_default().size();
     for scope in scopes {
-        let before = rows::GATES.get(&draft, scope)?;
-        let row = GateRow::after(before, release, LeafIndex::new(next.get()));
+        let old_row = rows::GATES.get(&draft, scope)?;
+        let row = GateRow::following(old_row, release, LeafIndex::new(next_index.get()));
         draft.put(rows::GATES, scope, row);
     }
     Ok(draft)

@@ -9,7 +9,7 @@ use crate::close;
 use crate::draft::Draft;
 use crate::embargo;
 use crate::gates;
-use crate::intake::Authentic;
+use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, GateRow, Release};
@@ -18,22 +18,22 @@ use crate::tables::Tables;
 /// Sets a gate and derives the totals.
 pub(crate) fn set<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     gate: &Gate,
     release: Release,
 ) -> Result<Outcome, ApplyError> {
     let scope = &gate.scope;
-    let before = match scope {
+    let old_gate = match scope {
         Scope::All => rows::GATES.get(draft, scope)?,
         Scope::County(county) => {
             if !rows::COUNTIES.has(draft, county)? {
                 return Err(Refusal::UnknownTarget.into());
             }
-            gates::of_county(draft, county)?
+            gates::county_gate(draft, county)?
         }
         // Figures of a closed or merged unit are never shown, but its gate can still be set.
         Scope::Unit(id) => match rows::UNITS.get(draft, id)? {
-            Some(unit) => gates::of_unit(draft, &unit)?,
+            Some(unit) => gates::unit_gate(draft, &unit)?,
             None => rows::GATES.get(draft, &Scope::All)?,
         },
     };
@@ -42,8 +42,8 @@ pub(crate) fn set<T: Tables>(
     if release == Release::Released && *scope != Scope::All && embargo::in_force(draft)?.is_some() {
         return Err(Refusal::Embargoed.into());
     }
-    let leaf = draft.append_note(authentic)?;
-    let row = GateRow::after(before, release, leaf.index);
+    let leaf = draft.append_note(act)?;
+    let row = GateRow::following(old_gate, release, leaf.index);
     draft.put(rows::GATES, scope, row);
     match scope {
         Scope::Unit(unit) => draft.add_event(
@@ -56,6 +56,6 @@ pub(crate) fn set<T: Tables>(
         Scope::All | Scope::County(_) => draft.set_scope(scope.clone()),
     }
     draft.seal_leaf(leaf.index)?;
-    close::derive_totals(draft, leaf.index, authentic)?;
-    Ok(draft.applied(authentic, leaf)?)
+    close::derive_totals(draft, leaf.index, act)?;
+    Ok(draft.applied_outcome(act, leaf)?)
 }

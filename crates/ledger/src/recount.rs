@@ -9,8 +9,8 @@ use receipt::leaf::{Answered, CountAgain};
 
 use crate::apply_error::ApplyError;
 use crate::draft::Draft;
-use crate::head::{Change, ReviewedRivals};
-use crate::intake::Authentic;
+use crate::head::{HeadChange, ReviewedRivals};
+use crate::intake::AuthenticAct;
 use crate::outcome::{Head, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, CountKind, HeadOrigin, HeadRow, RecountRow};
@@ -21,7 +21,7 @@ use crate::tables::Tables;
 /// adopted.
 pub(crate) fn record<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     count: &CountAgain,
     kind: CountKind,
 ) -> Result<Outcome, ApplyError> {
@@ -29,18 +29,18 @@ pub(crate) fn record<T: Tables>(
     let has_votes = !count.figures.worksheet.is_zero();
     let unit = stray::counted_unit(draft, &rules, &count.unit, has_votes)?;
     if unit.is_none() {
-        stray::check(draft, authentic, &count.unit)?;
+        stray::check_limit(draft, act, &count.unit)?;
     }
-    let unit_rules = rows::rules_of(draft, &rules, &count.unit)?;
+    let unit_rules = rows::unit_rules(draft, &rules, &count.unit)?;
     if !count.figures.worksheet.lists_cells_of(unit_rules) {
         return Err(Refusal::WrongGroups.into());
     }
     let Some(unit) = unit else {
-        return stray::record(draft, authentic, &count.unit);
+        return stray::record(draft, act, &count.unit);
     };
-    let before = rows::sheet(draft, &unit.id)?;
+    let old_sheet = rows::sheet(draft, &unit.id)?;
 
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     let row = RecountRow {
         hash: leaf.hash,
         kind,
@@ -55,12 +55,15 @@ pub(crate) fn record<T: Tables>(
         },
     );
     if count.adopt == Answered::Yes {
-        let seq = before.head().map_or(0, |head| head.seq).saturating_add(1);
+        let seq = old_sheet
+            .head()
+            .map_or(0, |head| head.seq)
+            .saturating_add(1);
         draft.add_event(&unit.id, UnitEvent::Adopted);
-        let change = Change {
+        let change = HeadChange {
             unit: &unit,
             rules: &rules,
-            before,
+            old_sheet,
             head: Some(HeadRow {
                 head: Head {
                     index: leaf.index,
@@ -69,14 +72,14 @@ pub(crate) fn record<T: Tables>(
                 },
                 figures: leaf.index,
                 origin: HeadOrigin::Adopted,
-                signers: authentic.signers.clone(),
+                signers: act.signers.clone(),
             }),
             figures: Some(&count.figures.worksheet),
-            by: leaf.index,
-            reviewed: ReviewedRivals::All,
+            leaf: leaf.index,
+            reviewed_rivals: ReviewedRivals::All,
         };
         change.apply(draft)?;
     }
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }

@@ -119,8 +119,8 @@ impl<'f, S: Absorb> Replay<'f, S> {
     pub fn push_examined(&mut self, leaf: Examined) -> Result<(), ReplayError> {
         let index = self.leaf_count;
         self.leaf_count = self.leaf_count.saturating_add(1);
-        if let Ok(read) = leaf.content() {
-            let parsed = Arc::clone(&read.leaf);
+        if let Ok(parsed_note) = leaf.content() {
+            let parsed = Arc::clone(&parsed_note.leaf);
             self.cache
                 .get_mut()
                 .put(*leaf.leaf_hash().as_hash(), parsed);
@@ -177,15 +177,15 @@ fn changes_of(
         ));
     }
     let files = match leaf.content() {
-        Ok(read) => read
+        Ok(parsed_note) => parsed_note
             .leaf
             .manifest()
             .map(|manifest| files_of(manifest, files)),
-        Err(_) => return Err(refuse(unreadable(leaf.bytes()))),
+        Err(_) => return Err(refuse(parse_error(leaf.bytes()))),
     };
     // The time of a command is not in the log.
-    let at = UnixMillis::default();
-    let (outcome, changes) = apply_examined(tables, at, leaf, &files.unwrap_or_default())?;
+    let time = UnixMillis::default();
+    let (outcome, changes) = apply_examined(tables, time, leaf, &files.unwrap_or_default())?;
     match outcome {
         Outcome::Recorded {
             effect: Effect::AlreadyRecorded,
@@ -198,7 +198,7 @@ fn changes_of(
 }
 
 /// Why bytes that are not a note cannot be a leaf here.
-fn unreadable(leaf: &[u8]) -> String {
+fn parse_error(leaf: &[u8]) -> String {
     match Leaf::parse_entry(leaf) {
         Ok(_) => "no leaf before it derives this one".to_string(),
         Err(malformed) => malformed.to_string(),

@@ -12,7 +12,7 @@ use crate::value::{Shared, Value};
 
 /// How many leaves each of the two generations keeps: one for each unit of a large state's night, a few kilobytes each.
 /// Older leaves are parsed again.
-const GENERATION: usize = 2_048;
+const GENERATION_SIZE: usize = 2_048;
 
 /// Recently parsed content, by the hash of its bytes.
 #[derive(Debug, Default)]
@@ -23,15 +23,15 @@ pub(crate) struct ReplayCache {
 
 impl ReplayCache {
     pub(crate) fn put(&mut self, hash: Hash, parsed: Shared) {
-        if self.young.len() >= GENERATION {
+        if self.young.len() >= GENERATION_SIZE {
             self.old = core::mem::take(&mut self.young);
         }
         self.young.insert(hash, parsed);
     }
 
     fn get(&self, hash: &Hash) -> Option<Shared> {
-        let found = self.young.get(hash).or_else(|| self.old.get(hash));
-        found.cloned()
+        let cached = self.young.get(hash).or_else(|| self.old.get(hash));
+        cached.cloned()
     }
 }
 

@@ -13,8 +13,8 @@ use receipt::leaf::{Decision, Leaf, Review, Void};
 use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::draft::Draft;
-use crate::head::{Change, ReviewedRivals};
-use crate::intake::Authentic;
+use crate::head::{HeadChange, ReviewedRivals};
+use crate::intake::AuthenticAct;
 use crate::outcome::{Head, LeafRef, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{
@@ -27,15 +27,15 @@ use crate::tables::{Fault, Table, Tables};
 /// Applies a review.
 pub(crate) fn review<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     review: &Review,
 ) -> Result<Outcome, ApplyError> {
     let (unit, sheet, head) = require_unit_head(draft, &review.unit, review.of)?;
     match &review.decision {
-        Decision::Accept => accept(draft, authentic, review, &unit, sheet),
-        Decision::Take(leaf) => take(draft, authentic, &unit, sheet, &head, leaf),
+        Decision::Accept => accept(draft, act, review, &unit, sheet),
+        Decision::Take(leaf) => take(draft, act, &unit, sheet, &head, leaf),
         Decision::Ask | Decision::Hold => {
-            let leaf = draft.append_note(authentic)?;
+            let leaf = draft.append_note(act)?;
             let mut sheet = sheet;
             if review.decision == Decision::Ask {
                 sheet.asked_by = Some(leaf.index);
@@ -44,7 +44,7 @@ pub(crate) fn review<T: Tables>(
                 sheet.held_by = Some(leaf.index);
                 draft.add_event(&unit.id, UnitEvent::HeldByReview);
             }
-            settle(draft, authentic, leaf, &unit, sheet)
+            finish(draft, act, leaf, &unit, sheet)
         }
     }
 }
@@ -52,58 +52,58 @@ pub(crate) fn review<T: Tables>(
 /// Settles the named codes, each of which must be open.
 fn accept<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     review: &Review,
     unit: &Unit,
     mut sheet: SheetRow,
 ) -> Result<Outcome, ApplyError> {
-    let named = review.findings.iter();
-    let codes: Vec<FindingCode> = named
+    let names = review.findings.iter();
+    let codes: Vec<FindingCode> = names
         .map(|name| FindingCode::parse(name.as_str()).filter(|code| sheet.held_for.contains(code)))
         .collect::<Option<_>>()
         .filter(|codes: &Vec<_>| !codes.is_empty())
         .ok_or(Refusal::NotOpen)?;
 
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     for code in codes {
         sheet.settle(code, leaf.index);
     }
     draft.add_event(&unit.id, UnitEvent::Accepted);
-    settle(draft, authentic, leaf, unit, sheet)
+    finish(draft, act, leaf, unit, sheet)
 }
 
-fn settle<T: Tables>(
+fn finish<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     leaf: LeafRef,
     unit: &Unit,
     sheet: SheetRow,
 ) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
-    assess::settle(draft, unit, &rules, sheet, None)?;
+    assess::update(draft, unit, &rules, sheet, None)?;
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 /// Makes the figures of another record the head.
 fn take<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     unit: &Unit,
-    before: SheetRow,
+    old_sheet: SheetRow,
     head: &HeadRow,
     leaf_hash: &LeafHash,
 ) -> Result<Outcome, ApplyError> {
     let taken = find_takable(draft, unit, leaf_hash)?.ok_or(Refusal::NotTakable)?;
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
 
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     let mut signers = taken.signers;
-    signers.extend(authentic.signers.iter().cloned());
-    let change = Change {
+    signers.extend(act.signers.iter().cloned());
+    let change = HeadChange {
         unit,
         rules: &rules,
-        before,
+        old_sheet,
         head: Some(HeadRow {
             head: Head {
                 index: leaf.index,
@@ -115,13 +115,13 @@ fn take<T: Tables>(
             signers,
         }),
         figures: Some(&taken.worksheet),
-        by: leaf.index,
-        reviewed: ReviewedRivals::All,
+        leaf: leaf.index,
+        reviewed_rivals: ReviewedRivals::All,
     };
     draft.add_event(&unit.id, UnitEvent::Taken);
     change.apply(draft)?;
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 /// A record whose figures may become the head.
@@ -148,10 +148,13 @@ fn find_takable<T: Tables>(
         }));
     }
     let attests = rows::attests(draft, &unit.id)?;
-    let Some((signer, _)) = attests.into_iter().find(|(_, at)| *at == index) else {
+    let Some((signer, _)) = attests
+        .into_iter()
+        .find(|(_, leaf_index)| *leaf_index == index)
+    else {
         return Ok(None);
     };
-    let content = rows::content(draft, index)?;
+    let content = rows::parsed_leaf(draft, index)?;
     let Leaf::Attest(attest) = &*content else {
         return Ok(None);
     };
@@ -169,25 +172,25 @@ fn find_takable<T: Tables>(
 /// unit's head either. Recanvasses and recounts stay as they are.
 pub(crate) fn void<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     void: &Void,
 ) -> Result<Outcome, ApplyError> {
-    let (unit, before, old) = require_unit_head(draft, &void.unit, void.of)?;
+    let (unit, old_sheet, old_head) = require_unit_head(draft, &void.unit, void.of)?;
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     let mut rivals = rows::rivals(draft, &unit.id)?.into_iter();
-    let next =
-        rivals.find(|(_, rival)| second_entry::are_independent(&old.signers, &rival.signers));
+    let next_head =
+        rivals.find(|(_, rival)| second_entry::are_independent(&old_head.signers, &rival.signers));
 
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     let row = RivalRow {
-        hash: old.head.hash,
+        hash: old_head.head.hash,
         standing: RivalStanding::Voided,
-        signers: old.signers,
+        signers: old_head.signers,
     };
-    let key = (OtherRecords::SetAside(unit.id.clone()), old.head.index);
+    let key = (OtherRecords::SetAside(unit.id.clone()), old_head.head.index);
     draft.put(rows::RIVALS, &key, row);
     draft.add_event(&unit.id, UnitEvent::Voided);
-    let head = match next {
+    let head = match next_head {
         None => None,
         Some((index, rival)) => {
             let key = (OtherRecords::Rivals(unit.id.clone()), index);
@@ -196,18 +199,18 @@ pub(crate) fn void<T: Tables>(
             Some(promote(draft, &unit.id, index, rival)?)
         }
     };
-    let change = Change {
+    let change = HeadChange {
         unit: &unit,
         rules: &rules,
-        before,
+        old_sheet,
         head,
         figures: None,
-        by: leaf.index,
-        reviewed: ReviewedRivals::All,
+        leaf: leaf.index,
+        reviewed_rivals: ReviewedRivals::All,
     };
     change.apply(draft)?;
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 /// Turns a rival into a head, with its own leaf and `seq`.
@@ -217,7 +220,7 @@ fn promote<T: Tables>(
     index: LeafIndex,
     rival: RivalRow,
 ) -> Result<HeadRow, ApplyError> {
-    let content = rows::content(draft, index)?;
+    let content = rows::parsed_leaf(draft, index)?;
     let Leaf::Submission(submission) = &*content else {
         return Err(Fault::Corrupt {
             table: Table::Rival,
@@ -240,13 +243,13 @@ fn promote<T: Tables>(
     })
 }
 
-/// The unit whose head is the leaf `of`. An act about another leaf is stale.
+/// The unit whose head is the leaf `head_hash`. An act about another leaf is stale.
 fn require_unit_head<T: Tables>(
     draft: &Draft<'_, T>,
     unit: &UnitId,
-    of: LeafHash,
+    head_hash: LeafHash,
 ) -> Result<(Unit, SheetRow, HeadRow), ApplyError> {
-    let (sheet, head) = rows::require_head(draft, unit, of)?;
+    let (sheet, head) = rows::require_head(draft, unit, head_hash)?;
     // A unit with a head is on the roster in force.
     let unit = rows::UNITS.get(draft, unit)?.ok_or(Refusal::Stale)?;
     Ok((unit, sheet, head))

@@ -13,7 +13,7 @@ use receipt::leaf::{Amendment, RosterChange, Vouchers};
 use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::draft::Draft;
-use crate::intake::Authentic;
+use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, Area, RemovedRow, VoucherRow};
@@ -22,29 +22,29 @@ use crate::tables::{Fault, Table, Tables};
 /// Applies an amendment.
 pub(crate) fn amend<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     change: &RosterChange,
 ) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     match &change.amendment {
-        Amendment::Add(unit) => add(draft, authentic, &rules, unit),
-        Amendment::Close(unit) => close(draft, authentic, unit),
+        Amendment::Add(unit) => add(draft, act, &rules, unit),
+        Amendment::Close(unit) => close(draft, act, unit),
         Amendment::Merge {
             from,
             into,
             delegates,
         } => {
             let (from, into) = (require_unit(draft, from)?, require_unit(draft, into)?);
-            merge(draft, authentic, &rules, &from, &into, *delegates)
+            merge(draft, act, &rules, &from, &into, *delegates)
         }
-        Amendment::Withdraw(group) => withdraw(draft, authentic, &rules, group),
+        Amendment::Withdraw(group) => withdraw(draft, act, &rules, group),
     }
 }
 
 /// Gives a unit its first vouchers. A second list is refused, so a used voucher never becomes valid again.
 pub(crate) fn add_vouchers<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     vouchers: &Vouchers,
 ) -> Result<Outcome, ApplyError> {
     let unit = require_unit(draft, &vouchers.unit)?.id;
@@ -53,12 +53,12 @@ pub(crate) fn add_vouchers<T: Tables>(
             "unit `{unit}` has telephone codes already"
         )));
     }
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     for hash in &vouchers.hashes {
         draft.put(rows::VOUCHERS, &(unit.clone(), *hash), VoucherRow::Unused);
     }
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 pub(crate) fn bad_amendment(what: impl Into<String>) -> ApplyError {
@@ -70,7 +70,7 @@ fn require_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<Unit, ApplyError> 
     if let Some(unit) = rows::UNITS.get(tables, id)? {
         return Ok(unit);
     }
-    match rows::REMOVED.get(tables, id)? {
+    match rows::REMOVED_UNITS.get(tables, id)? {
         Some(_) => Err(bad_amendment(format!(
             "unit `{id}` was closed or merged before"
         ))),
@@ -80,11 +80,11 @@ fn require_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<Unit, ApplyError> 
 
 fn add<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     rules: &Rules,
     unit: &Unit,
 ) -> Result<Outcome, ApplyError> {
-    if rows::is_known(draft, &unit.id)? {
+    if rows::is_known_unit(draft, &unit.id)? {
         return Err(bad_amendment(format!("unit `{}` exists already", unit.id)));
     }
     match &unit.kind {
@@ -99,34 +99,34 @@ fn add<T: Tables>(
         }
     }
 
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     draft.put(rows::UNITS, &unit.id, unit.clone());
     count_units(draft, unit, |count| count.checked_add(1))?;
     draft.add_event(&unit.id, UnitEvent::Added);
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 fn close<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     id: &UnitId,
 ) -> Result<Outcome, ApplyError> {
     let unit = require_unit(draft, id)?;
     require_no_head(draft, id)?;
 
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     remove(draft, &unit, leaf.index, None)?;
     draft.add_event(id, UnitEvent::Closed);
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 /// Merges two precincts of one county. A delegate's worth stays the same; only the number of delegates of the remaining
 /// precinct changes.
 fn merge<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     rules: &Rules,
     from: &Unit,
     into: &Unit,
@@ -147,7 +147,7 @@ fn merge<T: Tables>(
         )));
     }
 
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     remove(draft, from, leaf.index, Some(&into.id))?;
     // In an election without delegates the number is that of the people who may vote in both precincts. There 0 means
     // that it is unknown.
@@ -165,33 +165,33 @@ fn merge<T: Tables>(
     draft.add_event(&into.id, UnitEvent::Joined);
     let sheet = rows::sheet(draft, &into.id)?;
     if sheet.head.is_some() {
-        assess::settle_changed_unit(draft, into, &merged, rules, sheet, None)?;
+        assess::update_changed_unit(draft, into, &merged, rules, sheet, None)?;
     }
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 /// Withdraws a group. From now on its non-zero cells are flagged on every sheet, but no sheet is refused for them.
 fn withdraw<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     rules: &Rules,
     group: &GroupId,
 ) -> Result<Outcome, ApplyError> {
     if rules.group(group).is_none() {
         return Err(bad_amendment(format!("there is no group `{group}`")));
     }
-    if rows::WITHDRAWN.has(draft, group)? {
+    if rows::WITHDRAWALS.has(draft, group)? {
         return Err(bad_amendment(format!(
             "group `{group}` has withdrawn before"
         )));
     }
 
-    let leaf = draft.append_note(authentic)?;
-    draft.put(rows::WITHDRAWN, group, leaf.index);
+    let leaf = draft.append_note(act)?;
+    draft.put(rows::WITHDRAWALS, group, leaf.index);
     draft.set_scope(receipt::leaf::Scope::All);
     draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied(authentic, leaf)?)
+    Ok(draft.applied_outcome(act, leaf)?)
 }
 
 fn require_no_head<T: Tables>(tables: &T, unit: &UnitId) -> Result<(), ApplyError> {
@@ -205,16 +205,16 @@ fn require_no_head<T: Tables>(tables: &T, unit: &UnitId) -> Result<(), ApplyErro
 fn remove<T: Tables>(
     draft: &mut Draft<'_, T>,
     unit: &Unit,
-    by: LeafIndex,
-    into: Option<&UnitId>,
+    leaf: LeafIndex,
+    merged_into: Option<&UnitId>,
 ) -> Result<(), Fault> {
     draft.delete(rows::UNITS, &unit.id);
     let row = RemovedRow {
         line: unit.to_line(),
-        by,
-        into: into.cloned(),
+        leaf,
+        merged_into: merged_into.cloned(),
     };
-    draft.put(rows::REMOVED, &unit.id, row);
+    draft.put(rows::REMOVED_UNITS, &unit.id, row);
     count_units(draft, unit, |count| count.checked_sub(1))
 }
 
@@ -225,8 +225,8 @@ fn count_units<T: Tables>(
     adjust: impl Fn(u64) -> Option<u64>,
 ) -> Result<(), Fault> {
     let area = Area::from_kind(&unit.kind);
-    let before = rows::AREA_UNITS.get(draft, &area)?.unwrap_or(0);
-    let count = adjust(before).ok_or(Fault::Corrupt {
+    let old_count = rows::AREA_UNITS.get(draft, &area)?.unwrap_or(0);
+    let count = adjust(old_count).ok_or(Fault::Corrupt {
         table: Table::AreaUnits,
         what: "a count is below zero",
     })?;

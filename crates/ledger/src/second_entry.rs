@@ -13,9 +13,9 @@ use crate::tables::{Fault, Table, Tables};
 /// Whether the two records have no signer in common. The chair's key and the spare count as one signer. So do the
 /// spare and the secretary's key, because the secretary may have the envelope with the spare.
 pub(crate) fn are_independent(head: &[Signer], other: &[Signer]) -> bool {
-    head.iter().all(|one| {
-        other.iter().all(|two| {
-            let same_signer = match (one.slot, two.slot) {
+    head.iter().all(|signer| {
+        other.iter().all(|other_signer| {
+            let same_signer = match (signer.slot, other_signer.slot) {
                 (Some(Slot::A), Some(Slot::A | Slot::B))
                 | (Some(Slot::B), Some(Slot::A | Slot::B | Slot::S))
                 | (Some(Slot::S), Some(Slot::B | Slot::S)) => true,
@@ -24,7 +24,7 @@ pub(crate) fn are_independent(head: &[Signer], other: &[Signer]) -> bool {
                 | (Some(Slot::B), None)
                 | (None, _) => false,
             };
-            !same_signer && !person::is_same_person(&one.key, &two.key)
+            !same_signer && !person::is_same_person(&signer.key, &other_signer.key)
         })
     })
 }
@@ -37,15 +37,15 @@ pub(crate) fn last_theft_revocation<'k, T: Tables>(
     let mut last = None;
     for key in keys {
         match rows::KEYS.shared(tables, key)?.and_then(|row| row.revoked) {
-            Some(Revocation::Doubted(by)) => last = last.max(Some(by)),
-            Some(Revocation::Stands) | None => {}
+            Some(Revocation::Doubted(leaf)) => last = last.max(Some(leaf)),
+            Some(Revocation::Trusted) | None => {}
         }
     }
     Ok(last)
 }
 
 /// The keys of these signers.
-pub(crate) fn keys(signers: &[Signer]) -> impl Iterator<Item = &KeyReference> {
+pub(crate) fn keys_of(signers: &[Signer]) -> impl Iterator<Item = &KeyReference> {
     signers.iter().map(|signer| &signer.key)
 }
 
@@ -87,17 +87,17 @@ pub(crate) fn compared_entries<T: Tables>(
 ) -> Result<Vec<(LeafIndex, AttestedFigures)>, Fault> {
     let mut entries = alloc::vec![newest];
     if rules.has_safeguards() && rules.embargo().is_some() && signer.slot == Some(Slot::S) {
-        let signed = rows::SIGNER_IDS
+        let signed_ids = rows::SIGNER_IDS
             .with_prefix(tables, &signer.key)?
             .into_iter();
-        entries = signed.map(|(_, leaf)| leaf).collect();
+        entries = signed_ids.map(|(_, leaf)| leaf).collect();
         entries.sort_unstable();
     }
     if entries.len() > 1 {
         let trail = rows::TRAILS.with_prefix(tables, &Scope::Unit(unit.clone()))?;
-        let in_a_row = trail.iter().zip(&entries);
-        let unread = in_a_row.take_while(|((leaf, ()), entry)| leaf == *entry);
-        entries = entries.split_off(unread.count().saturating_sub(1));
+        let pairs = trail.iter().zip(&entries);
+        let early_entries = pairs.take_while(|((leaf, ()), entry)| leaf == *entry);
+        entries = entries.split_off(early_entries.count().saturating_sub(1));
     }
     let read = |index| Ok((index, attested_figures(tables, index)?));
     entries.into_iter().map(read).collect()
@@ -108,7 +108,7 @@ pub(crate) fn attested_figures<T: Tables>(
     tables: &T,
     index: LeafIndex,
 ) -> Result<AttestedFigures, Fault> {
-    let Leaf::Attest(attest) = &*rows::content(tables, index)? else {
+    let Leaf::Attest(attest) = &*rows::parsed_leaf(tables, index)? else {
         return Err(Fault::Corrupt {
             table: Table::Attest,
             what: "a row names a leaf that is not an attestation",

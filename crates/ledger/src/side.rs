@@ -12,7 +12,7 @@ use caucus::Refusal;
 use crate::changes::Changes;
 use crate::command::UnixMillis;
 use crate::draft::Draft;
-use crate::intake::Authentic;
+use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::{self, RefusedRow};
 use crate::rule_level::RuleLevel;
@@ -25,10 +25,10 @@ pub const KEPT_A_KEY: u64 = 16;
 /// Records the latest time, which never goes back. It decides nothing.
 pub(crate) fn advance_time<T: Tables>(
     draft: &mut Draft<'_, T>,
-    at: UnixMillis,
+    time: UnixMillis,
 ) -> Result<(), Fault> {
-    if at > rows::TIME.get(draft)?.unwrap_or_default() {
-        draft.set(rows::TIME, at);
+    if time > rows::TIME.get(draft)?.unwrap_or_default() {
+        draft.set(rows::TIME, time);
     }
     Ok(())
 }
@@ -36,13 +36,13 @@ pub(crate) fn advance_time<T: Tables>(
 /// Records when a note became a leaf. The time that its signers state may be that of a wrong clock, or long ago.
 pub(crate) fn record_leaf_time<T: Tables>(
     draft: &mut Draft<'_, T>,
-    at: UnixMillis,
+    time: UnixMillis,
     outcome: &Outcome,
 ) -> Result<(), Fault> {
     if let Some(leaf) = outcome.leaf()
         && RuleLevel::BARRIERS.applies_with_safeguards(draft)?
     {
-        draft.put(rows::RECORDED_AT, &leaf.index, at);
+        draft.put(rows::RECORDED_AT, &leaf.index, time);
     }
     Ok(())
 }
@@ -60,32 +60,36 @@ pub fn raise_rule_level<T: Tables>(tables: &T, level: RuleLevel) -> Result<Chang
 /// Counts a refused note of known signers and keeps it, unless it is the one kept last.
 pub(crate) fn record_refusal<T: Tables>(
     draft: &mut Draft<'_, T>,
-    at: UnixMillis,
-    authentic: &Authentic,
+    time: UnixMillis,
+    act: &AuthenticAct,
     refusal: &Refusal,
 ) -> Result<(), Fault> {
     let code = refusal.code().to_string();
-    let count = rows::REFUSED_COUNTS.get(draft, &code)?.unwrap_or(0);
-    draft.put(rows::REFUSED_COUNTS, &code, count.saturating_add(1));
-    let Some(signer) = authentic.signers.first() else {
+    let count = rows::REFUSALS_BY_CODE.get(draft, &code)?.unwrap_or(0);
+    draft.put(rows::REFUSALS_BY_CODE, &code, count.saturating_add(1));
+    let Some(signer) = act.signers.first() else {
         return Ok(());
     };
-    let before = rows::REFUSED_BY.get(draft, &signer.key)?.unwrap_or(0);
+    let refusal_count = rows::REFUSALS_BY_KEY.get(draft, &signer.key)?.unwrap_or(0);
     let row = RefusedRow {
-        at: at.max(rows::TIME.get(draft)?.unwrap_or_default()),
+        time: time.max(rows::TIME.get(draft)?.unwrap_or_default()),
         code,
-        note: authentic.note.bytes().to_vec(),
+        note: act.note.bytes().to_vec(),
     };
-    if let Some(last) = before.checked_sub(1)
-        && rows::REFUSED
+    if let Some(last) = refusal_count.checked_sub(1)
+        && rows::REFUSED_NOTES
             .get(draft, &(signer.key.clone(), slot_of(last)))?
             .is_some_and(|last_row| last_row.note == row.note)
     {
         return Ok(());
     }
-    let key = (signer.key.clone(), slot_of(before));
-    draft.put(rows::REFUSED, &key, row);
-    draft.put(rows::REFUSED_BY, &signer.key, before.saturating_add(1));
+    let key = (signer.key.clone(), slot_of(refusal_count));
+    draft.put(rows::REFUSED_NOTES, &key, row);
+    draft.put(
+        rows::REFUSALS_BY_KEY,
+        &signer.key,
+        refusal_count.saturating_add(1),
+    );
     Ok(())
 }
 

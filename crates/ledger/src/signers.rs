@@ -22,15 +22,15 @@ use crate::person;
 use crate::rows::{self, GateRow, Grant, GrantState, KeyRow, Release, Signer};
 use crate::tables::{Fault, Table, Tables};
 
-/// Checks the signers of a note and returns them in the note's order. `first` is the manifest that creates the
+/// Checks the signers of a note and returns them in the note's order. `first_manifest` is the manifest that creates the
 /// election; it is signed by the authority that it names.
 pub(crate) fn check<T: Tables>(
     tables: &T,
     parsed: &ParsedNote,
-    first: Option<&Manifest>,
+    first_manifest: Option<&Manifest>,
 ) -> Result<Vec<Signer>, ApplyError> {
     let (note, leaf) = (&parsed.note, &*parsed.leaf);
-    let source = match first {
+    let source = match first_manifest {
         Some(manifest) => KeySource::Manifest(authority_of(manifest)),
         None => KeySource::Tables(tables),
     };
@@ -48,8 +48,8 @@ pub(crate) fn check<T: Tables>(
     if keys.len() > required.most() {
         return Err(Refusal::WrongRole.into());
     }
-    let people = person::signers(tables, leaf, keys.iter().map(|(key, _)| key))?;
-    let (need, got) = (min_signers(tables, required, leaf)?, to_u32(people));
+    let signer_count = person::count_people(tables, leaf, keys.iter().map(|(key, _)| key))?;
+    let (need, got) = (min_signers(tables, required, leaf)?, to_u32(signer_count));
     if got < need {
         return Err(Refusal::TooFewSigners { need, got }.into());
     }
@@ -135,16 +135,16 @@ pub(crate) fn min_signers<T: Tables>(
     if let Leaf::Review(review) = leaf
         && let Some(unit) = rows::UNITS.get(tables, &review.unit)?
         && (needs_two_reviewers(tables, &unit)?
-            || override_limits::may_overturn_two(tables, review)?)
+            || override_limits::may_overturn_two_people(tables, review)?)
     {
         return Ok(2);
     }
     if required != Signers::Authority {
         return Ok(to_u32(required.least()));
     }
-    let in_force = rows::manifest_in_force(tables)?;
-    let deciding = in_force.as_ref().or_else(|| leaf.manifest());
-    let threshold = deciding.map_or(u64::MAX, |manifest| manifest.authority.threshold);
+    let current = rows::manifest_in_force(tables)?;
+    let manifest = current.as_ref().or_else(|| leaf.manifest());
+    let threshold = manifest.map_or(u64::MAX, |manifest| manifest.authority.threshold);
     Ok(u32::try_from(threshold).unwrap_or(u32::MAX))
 }
 
@@ -155,7 +155,7 @@ fn needs_two_reviewers<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, Fault
         return Ok(gates::release_of(tables, unit)? == Release::Released);
     };
     Ok(rules.embargo().is_some()
-        || gates::of_unit(tables, unit)?.is_some_and(GateRow::was_released)
+        || gates::unit_gate(tables, unit)?.is_some_and(GateRow::was_released)
         || certified::newest(tables)?.is_some())
 }
 

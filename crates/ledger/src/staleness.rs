@@ -33,26 +33,26 @@ const SLOW_CLOCK_SECONDS: u64 = 300;
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct SignerKnowledge {
     /// The leaf that the act's id names.
-    pub(crate) named: Option<LeafIndex>,
+    pub(crate) named_leaf: Option<LeafIndex>,
     time: UnixSeconds,
 }
 
 impl SignerKnowledge {
     pub(crate) fn of_act<T: Tables>(tables: &T, act: &Leaf) -> Result<Self, Fault> {
         let Some(header) = act.header() else {
-            let (named, time) = (None, UnixSeconds::new(0));
-            return Ok(Self { named, time });
+            let (named_leaf, time) = (None, UnixSeconds::new(0));
+            return Ok(Self { named_leaf, time });
         };
-        let matches = rows::LEAF_HASHES.under(tables, header.named(), 1)?;
+        let matches = rows::LEAF_HASHES.scan(tables, header.named(), 1)?;
         Ok(Self {
-            named: matches.first().map(|(_, index)| *index),
+            named_leaf: matches.first().map(|(_, index)| *index),
             time: header.time,
         })
     }
 
-    pub(crate) fn includes<T: Tables>(self, tables: &T, leaf: LeafIndex) -> Result<bool, Fault> {
-        match self.named {
-            Some(named) => Ok(leaf <= named),
+    pub(crate) fn has_seen<T: Tables>(self, tables: &T, leaf: LeafIndex) -> Result<bool, Fault> {
+        match self.named_leaf {
+            Some(named_leaf) => Ok(leaf <= named_leaf),
             None => Ok(
                 signed_at(tables, leaf)?.is_some_and(|time| time < self.time)
                     && recorded_at(tables, leaf)? <= Some(self.time),
@@ -60,23 +60,23 @@ impl SignerKnowledge {
         }
     }
 
-    /// As [`Self::includes`]. Released programs name no leaf for some acts that have a barrier. So neither the same
+    /// As [`Self::has_seen`]. Released programs name no leaf for some acts that have a barrier. So neither the same
     /// second nor a fast clock of the barrier's signers counts against them.
-    fn includes_barrier<T: Tables>(self, tables: &T, barrier: LeafIndex) -> Result<bool, Fault> {
-        match self.named {
-            Some(named) => Ok(barrier <= named),
+    fn has_seen_barrier<T: Tables>(self, tables: &T, barrier: LeafIndex) -> Result<bool, Fault> {
+        match self.named_leaf {
+            Some(named_leaf) => Ok(barrier <= named_leaf),
             None => Ok(
                 recorded_at(tables, barrier)?.or(signed_at(tables, barrier)?) <= Some(self.time),
             ),
         }
     }
 
-    /// As [`Self::includes`]. A leaf that was lost and sent again follows the recovery, although it is older.
-    fn includes_recovery<T: Tables>(self, tables: &T, recovery: LeafIndex) -> Result<bool, Fault> {
-        let Some(named) = self.named.filter(|named| *named > recovery) else {
-            return self.includes(tables, recovery);
+    /// As [`Self::has_seen`]. A leaf that was lost and sent again follows the recovery, although it is older.
+    fn has_seen_recovery<T: Tables>(self, tables: &T, recovery: LeafIndex) -> Result<bool, Fault> {
+        let Some(named_leaf) = self.named_leaf.filter(|named_leaf| *named_leaf > recovery) else {
+            return self.has_seen(tables, recovery);
         };
-        Ok(signed_at(tables, named)?.max(Some(self.time)) > signed_at(tables, recovery)?)
+        Ok(signed_at(tables, named_leaf)?.max(Some(self.time)) > signed_at(tables, recovery)?)
     }
 }
 
@@ -106,9 +106,9 @@ pub(crate) fn is_dated_early<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, 
     {
         return Ok(false);
     }
-    let written = LeafIndex::new(totals.index.get().saturating_sub(1));
-    let mut earliest = signed_at(tables, written)?.unwrap_or_default().get();
-    if let Some(recorded) = recorded_at(tables, written)?.map(UnixSeconds::get) {
+    let totals_act = LeafIndex::new(totals.index.get().saturating_sub(1));
+    let mut earliest = signed_at(tables, totals_act)?.unwrap_or_default().get();
+    if let Some(recorded) = recorded_at(tables, totals_act)?.map(UnixSeconds::get) {
         earliest = earliest.clamp(recorded.saturating_sub(SLOW_CLOCK_SECONDS), recorded);
     }
     Ok(close.header.time.get() < earliest)
@@ -117,53 +117,53 @@ pub(crate) fn is_dated_early<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, 
 /// The newest leaf that has overtaken an act.
 pub(crate) fn overtaking<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
     let knowledge = SignerKnowledge::of_act(tables, act)?;
-    let mut later = Vec::new();
+    let mut later_leaves = Vec::new();
     let mut newest = None;
     if RuleLevel::BARRIERS.applies_with_safeguards(tables)?
         && let Some(barrier) = barriers::newest(tables, act)?
-        && !knowledge.includes_barrier(tables, barrier)?
+        && !knowledge.has_seen_barrier(tables, barrier)?
     {
         newest = Some(barrier);
     }
     if let Leaf::Publish(_) = act {
         let gates = rows::GATES.all(tables)?.into_iter();
         let holds = gates.filter(|(_, row)| row.release == Release::Withheld);
-        later.extend(holds.map(|(_, row)| row.by));
+        later_leaves.extend(holds.map(|(_, row)| row.leaf));
         if let Some(recovery) = newest_recovery(tables)?
-            && !knowledge.includes_recovery(tables, recovery)?
+            && !knowledge.has_seen_recovery(tables, recovery)?
         {
             newest = newest.max(Some(recovery));
         }
     }
     if let Some(unit) = decided_unit(act) {
-        let mut quoted = knowledge.named;
+        let mut newest_seen = knowledge.named_leaf;
         for hash in quoted_leaves(act) {
-            quoted = quoted.max(rows::LEAF_HASHES.get(tables, &hash)?);
+            newest_seen = newest_seen.max(rows::LEAF_HASHES.get(tables, &hash)?);
         }
-        later.extend(records(tables, unit, quoted)?);
+        later_leaves.extend(records(tables, unit, newest_seen)?);
     }
-    for leaf in later {
-        if !knowledge.includes(tables, leaf)? {
+    for leaf in later_leaves {
+        if !knowledge.has_seen(tables, leaf)? {
             newest = newest.max(Some(leaf));
         }
     }
     Ok(newest)
 }
 
-/// The leaf that a new act must name, if it is signed together with the same act for the scopes `others`.
+/// The leaf that a new act must name, if it is signed together with the same act for the scopes `other_scopes`.
 pub(crate) fn leaf_to_name<T: Tables>(
     tables: &T,
     act: &Leaf,
-    others: &[Scope],
+    other_scopes: &[Scope],
 ) -> Result<LeafIndex, Fault> {
     let mut newest = newest_recovery(tables)?.max(barriers::newest(tables, act)?);
     let mut units: Vec<&UnitId> = decided_unit(act).into_iter().collect();
     if let Leaf::Publish(_) | Leaf::Hold(_) = act {
         let gates = rows::GATES.all(tables)?.into_iter();
-        newest = newest.max(gates.map(|(_, row)| row.by).max());
+        newest = newest.max(gates.map(|(_, row)| row.leaf).max());
     }
     if let Leaf::Publish(_) = act {
-        units.extend(others.iter().filter_map(unit_of));
+        units.extend(other_scopes.iter().filter_map(unit_of));
     }
     for unit in units {
         newest = newest.max(records(tables, unit, newest)?.pop());
@@ -194,16 +194,16 @@ const fn unit_of(scope: &Scope) -> Option<&UnitId> {
 
 /// The leaves whose hashes an act contains. Its signers have seen them, so no times are compared.
 fn quoted_leaves(act: &Leaf) -> Vec<LeafHash> {
-    let mut quoted = Vec::new();
+    let mut hashes = Vec::new();
     if let Leaf::Void(void) = act {
-        quoted.push(void.of);
+        hashes.push(void.of);
     } else if let Leaf::Review(review) = act {
-        quoted.push(review.of);
+        hashes.push(review.of);
         if let Decision::Take(taken) = review.decision {
-            quoted.push(taken);
+            hashes.push(taken);
         }
     }
-    quoted
+    hashes
 }
 
 /// The records of a unit that follow the leaf `after`, ascending.
@@ -215,7 +215,7 @@ fn records<T: Tables>(
     let mut records = Vec::new();
     for (index, ()) in rows::TRAILS.with_prefix(tables, &Scope::Unit(unit.clone()))? {
         if Some(index) > after {
-            let leaf = rows::content(tables, index)?;
+            let leaf = rows::parsed_leaf(tables, index)?;
             if leaf.unit() == Some(unit) && !matches!(*leaf, Leaf::Dispute(_)) {
                 records.push(index);
             }
@@ -226,7 +226,7 @@ fn records<T: Tables>(
 
 pub(crate) fn newest_recovery<T: Tables>(tables: &T) -> Result<Option<LeafIndex>, Fault> {
     for (_, row) in rows::MANIFESTS.all(tables)?.into_iter().skip(1).rev() {
-        let leaf = rows::content(tables, row.index)?;
+        let leaf = rows::parsed_leaf(tables, row.index)?;
         if leaf.manifest().is_some_and(|it| it.recovered.is_some()) {
             return Ok(Some(row.index));
         }
@@ -236,8 +236,8 @@ pub(crate) fn newest_recovery<T: Tables>(tables: &T) -> Result<Option<LeafIndex>
 
 /// The nodes' time when a leaf was recorded. It is unknown for leaves from before the rule level, and for recovered ones.
 fn recorded_at<T: Tables>(tables: &T, leaf: LeafIndex) -> Result<Option<UnixSeconds>, Fault> {
-    let at = rows::RECORDED_AT.get(tables, &leaf)?;
-    Ok(at.map(|at| UnixSeconds::new(Duration::from_millis(at.get()).as_secs())))
+    let time = rows::RECORDED_AT.get(tables, &leaf)?;
+    Ok(time.map(|time| UnixSeconds::new(Duration::from_millis(time.get()).as_secs())))
 }
 
 /// The time that a leaf's signers state. Totals have none.
@@ -245,5 +245,5 @@ pub(crate) fn signed_at<T: Tables>(
     tables: &T,
     leaf: LeafIndex,
 ) -> Result<Option<UnixSeconds>, Fault> {
-    Ok(rows::content(tables, leaf)?.header().map(|it| it.time))
+    Ok(rows::parsed_leaf(tables, leaf)?.header().map(|it| it.time))
 }

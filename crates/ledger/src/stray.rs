@@ -4,7 +4,7 @@ use caucus::{Refusal, Rules, Unit, UnitId};
 
 use crate::apply_error::ApplyError;
 use crate::draft::Draft;
-use crate::intake::Authentic;
+use crate::intake::AuthenticAct;
 use crate::outcome::{Effect, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, MAX_RIVALS, OtherRecords, RivalRow, RivalStanding};
@@ -26,18 +26,18 @@ pub(crate) fn counted_unit<T: Tables>(
 }
 
 /// Limits the strays of one key to as many as it may send rivals.
-pub(crate) fn check<T: Tables>(
+pub(crate) fn check_limit<T: Tables>(
     draft: &Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     unit: &UnitId,
 ) -> Result<(), ApplyError> {
-    let before = rows::RIVALS.with_prefix(draft, &OtherRecords::SetAside(unit.clone()))?;
-    for signer in &authentic.signers {
-        let signed = before.iter().filter(|(_, row)| {
+    let records = rows::RIVALS.with_prefix(draft, &OtherRecords::SetAside(unit.clone()))?;
+    for signer in &act.signers {
+        let own_strays = records.iter().filter(|(_, row)| {
             row.standing == RivalStanding::Stray
                 && row.signers.iter().any(|other| other.key == signer.key)
         });
-        if signed.count() >= MAX_RIVALS {
+        if own_strays.count() >= MAX_RIVALS {
             return Err(Refusal::TooMany.into());
         }
     }
@@ -47,14 +47,14 @@ pub(crate) fn check<T: Tables>(
 /// Records a stray.
 pub(crate) fn record<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     unit: &UnitId,
 ) -> Result<Outcome, ApplyError> {
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     let row = RivalRow {
         hash: leaf.hash,
         standing: RivalStanding::Stray,
-        signers: authentic.signers.clone(),
+        signers: act.signers.clone(),
     };
     let key = (OtherRecords::SetAside(unit.clone()), leaf.index);
     draft.put(rows::RIVALS, &key, row);

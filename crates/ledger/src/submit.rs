@@ -13,8 +13,8 @@ use crate::assess;
 use crate::certified;
 use crate::draft::Draft;
 use crate::gates;
-use crate::head::{Change, ReviewedRivals};
-use crate::intake::Authentic;
+use crate::head::{HeadChange, ReviewedRivals};
+use crate::intake::AuthenticAct;
 use crate::keys;
 use crate::outcome::{Effect, Head, LeafRef, Outcome};
 use crate::rows::history::UnitEvent;
@@ -41,7 +41,7 @@ enum ChainPosition {
 /// Records a submission.
 pub(crate) fn record<T: Tables>(
     draft: &mut Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     submission: &Submission,
 ) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
@@ -49,15 +49,15 @@ pub(crate) fn record<T: Tables>(
     let unit = stray::counted_unit(draft, &rules, &submission.unit, has_votes)?;
     let sheet = rows::sheet(draft, &submission.unit)?;
     let position = match &unit {
-        Some(unit) => Some(classify(draft, authentic, submission, unit, &sheet)?),
+        Some(unit) => Some(classify(draft, act, submission, unit, &sheet)?),
         None => None,
     };
 
     let voucher = check_voucher(draft, submission)?;
     match position {
-        Some(ChainPosition::Rival) => check_rivals(draft, authentic, &submission.unit)?,
+        Some(ChainPosition::Rival) => check_rival_limit(draft, act, &submission.unit)?,
         Some(ChainPosition::First | ChainPosition::Extends | ChainPosition::Superseded) => {}
-        None => stray::check(draft, authentic, &submission.unit)?,
+        None => stray::check_limit(draft, act, &submission.unit)?,
     }
     added_groups::check_cells(
         draft,
@@ -71,22 +71,22 @@ pub(crate) fn record<T: Tables>(
         return Err(Refusal::EvidenceMissing.into());
     }
     let Some((unit, position)) = unit.zip(position) else {
-        return stray::record(draft, authentic, &submission.unit);
+        return stray::record(draft, act, &submission.unit);
     };
 
-    let leaf = draft.append_note(authentic)?;
+    let leaf = draft.append_note(act)?;
     if let Some(voucher) = voucher {
         let key = (unit.id.clone(), voucher);
         draft.put(rows::VOUCHERS, &key, VoucherRow::Used(leaf.index));
     }
-    for signer in &authentic.signers {
+    for signer in &act.signers {
         keys::record_spare_use(draft, &unit.id, signer)?;
     }
     let report = Report {
         unit: &unit,
         rules: &rules,
         submission,
-        authentic,
+        act,
         leaf,
     };
     let outcome = match position {
@@ -100,15 +100,15 @@ pub(crate) fn record<T: Tables>(
 
 fn classify<T: Tables>(
     draft: &Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     submission: &Submission,
     unit: &Unit,
     sheet: &SheetRow,
 ) -> Result<ChainPosition, Fault> {
-    if rows::AWAITED.has(draft, &(submission.unit.clone(), authentic.leaf_hash))? {
+    if rows::AWAITED_LEAVES.has(draft, &(submission.unit.clone(), act.leaf_hash))? {
         return Ok(ChainPosition::Superseded);
     }
-    for signer in &authentic.signers {
+    for signer in &act.signers {
         if keys::is_suspended(draft, &submission.unit, signer)? {
             return Ok(ChainPosition::Rival);
         }
@@ -119,8 +119,8 @@ fn classify<T: Tables>(
     let Some(head) = sheet.head() else {
         return Ok(ChainPosition::First);
     };
-    let next = head.seq.checked_add(1) == Some(submission.seq);
-    Ok(if next && submission.supersedes == Some(head.hash) {
+    let is_next = head.seq.checked_add(1) == Some(submission.seq);
+    Ok(if is_next && submission.supersedes == Some(head.hash) {
         ChainPosition::Extends
     } else {
         ChainPosition::Rival
@@ -136,7 +136,7 @@ pub(crate) fn is_settled<T: Tables>(
     sheet: &SheetRow,
 ) -> Result<bool, Fault> {
     if rows::has_safeguards(tables)? {
-        let is_confirmed = !sheet.witnesses.is_empty() || sheet.accepted.is_some();
+        let is_confirmed = !sheet.confirmations.is_empty() || sheet.accepted_by.is_some();
         let is_guarded = is_confirmed
             || was_confirmed(tables, &unit.id, sheet)?
             || certified::newest(tables)?.is_some();
@@ -187,17 +187,17 @@ fn check_voucher<T: Tables>(
     }
 }
 
-fn check_rivals<T: Tables>(
+fn check_rival_limit<T: Tables>(
     draft: &Draft<'_, T>,
-    authentic: &Authentic,
+    act: &AuthenticAct,
     unit: &UnitId,
 ) -> Result<(), ApplyError> {
     let rivals = rows::rivals(draft, unit)?;
-    for signer in &authentic.signers {
-        let signed = rivals
+    for signer in &act.signers {
+        let own_rivals = rivals
             .iter()
             .filter(|(_, rival)| rival.signers.iter().any(|other| other.key == signer.key));
-        if signed.count() >= MAX_RIVALS {
+        if own_rivals.count() >= MAX_RIVALS {
             return Err(Refusal::TooMany.into());
         }
     }
@@ -210,7 +210,7 @@ struct Report<'r> {
     unit: &'r Unit,
     rules: &'r Rules,
     submission: &'r Submission,
-    authentic: &'r Authentic,
+    act: &'r AuthenticAct,
     leaf: LeafRef,
 }
 
@@ -218,9 +218,9 @@ impl Report<'_> {
     fn become_head<T: Tables>(
         &self,
         draft: &mut Draft<'_, T>,
-        before: SheetRow,
+        old_sheet: SheetRow,
     ) -> Result<Outcome, ApplyError> {
-        let is_first = before.head.is_none();
+        let is_first = old_sheet.head.is_none();
         let head = Head {
             index: self.leaf.index,
             hash: self.leaf.hash,
@@ -236,19 +236,19 @@ impl Report<'_> {
             (UnitEvent::Corrected, Effect::Corrected)
         };
         draft.add_event(&self.unit.id, event);
-        let change = Change {
+        let change = HeadChange {
             unit: self.unit,
             rules: self.rules,
-            before,
+            old_sheet,
             head: Some(HeadRow {
                 head,
                 figures: leaf.index,
                 origin: HeadOrigin::Submitted,
-                signers: self.authentic.signers.clone(),
+                signers: self.act.signers.clone(),
             }),
             figures: Some(&self.submission.figures.worksheet),
-            by: leaf.index,
-            reviewed: ReviewedRivals::Accepted,
+            leaf: leaf.index,
+            reviewed_rivals: ReviewedRivals::Accepted,
         };
         change.apply(draft)?;
         let head = Some(head);
@@ -257,32 +257,32 @@ impl Report<'_> {
 
     /// Records a predecessor that the head's chain names. It is not a rival.
     fn enter_chain<T: Tables>(&self, draft: &mut Draft<'_, T>) -> Result<Outcome, ApplyError> {
-        let awaited = (self.unit.id.clone(), self.leaf.hash);
-        draft.delete(rows::AWAITED, &awaited);
+        let key = (self.unit.id.clone(), self.leaf.hash);
+        draft.delete(rows::AWAITED_LEAVES, &key);
         self.put_rival_row(draft, RivalStanding::Superseded);
         draft.add_event(&self.unit.id, UnitEvent::Superseded);
         if let Some(predecessor) = self.submission.supersedes {
             link_predecessor(draft, &self.unit.id, predecessor)?;
         }
-        self.settle(draft, Effect::Superseded)
+        self.update_unit(draft, Effect::Superseded)
     }
 
     fn become_rival<T: Tables>(&self, draft: &mut Draft<'_, T>) -> Result<Outcome, ApplyError> {
         self.put_rival_row(draft, RivalStanding::Agrees);
         draft.add_event(&self.unit.id, UnitEvent::Rival);
-        self.settle(draft, Effect::Rival)
+        self.update_unit(draft, Effect::Rival)
     }
 
     /// Recomputes the unit's standing with this report beside its head. A chain belongs to a head, so the unit has one,
     /// unless it was voided. Without a head the effect is [`Effect::Rival`].
-    fn settle<T: Tables>(
+    fn update_unit<T: Tables>(
         &self,
         draft: &mut Draft<'_, T>,
         effect: Effect,
     ) -> Result<Outcome, ApplyError> {
         let sheet = rows::sheet(draft, &self.unit.id)?;
         let head = sheet.head();
-        assess::settle(draft, self.unit, self.rules, sheet, None)?;
+        assess::update(draft, self.unit, self.rules, sheet, None)?;
         Ok(Outcome::Recorded {
             effect: if head.is_some() {
                 effect
@@ -294,10 +294,13 @@ impl Report<'_> {
         })
     }
 
-    /// Records the report beside the head. [`assess::settle`] changes `Agrees` to `Differs` if the figures differ.
+    /// Records the report beside the head. [`assess::update`] changes `Agrees` to `Differs` if the figures differ.
     fn put_rival_row<T: Tables>(&self, draft: &mut Draft<'_, T>, standing: RivalStanding) {
-        let key = (OtherRecords::with(standing, &self.unit.id), self.leaf.index);
-        let signers = self.authentic.signers.clone();
+        let key = (
+            OtherRecords::for_standing(standing, &self.unit.id),
+            self.leaf.index,
+        );
+        let signers = self.act.signers.clone();
         let row = RivalRow {
             hash: self.leaf.hash,
             standing,
@@ -314,10 +317,10 @@ pub(crate) fn link_predecessor<T: Tables>(
     unit: &UnitId,
     predecessor: LeafHash,
 ) -> Result<(), Fault> {
-    let mut named = Some(predecessor);
-    while let Some(hash) = named.take() {
+    let mut next_hash = Some(predecessor);
+    while let Some(hash) = next_hash.take() {
         let Some(index) = rows::LEAF_HASHES.get(draft, &hash)? else {
-            draft.put(rows::AWAITED, &(unit.clone(), hash), ());
+            draft.put(rows::AWAITED_LEAVES, &(unit.clone(), hash), ());
             return Ok(());
         };
         let key = (OtherRecords::Rivals(unit.clone()), index);
@@ -328,8 +331,8 @@ pub(crate) fn link_predecessor<T: Tables>(
         rival.standing = RivalStanding::Superseded;
         let key = (OtherRecords::Superseded(unit.clone()), index);
         draft.put(rows::RIVALS, &key, rival);
-        if let Leaf::Submission(submission) = &*rows::content(draft, index)? {
-            named = submission.supersedes;
+        if let Leaf::Submission(submission) = &*rows::parsed_leaf(draft, index)? {
+            next_hash = submission.supersedes;
         }
     }
     Ok(())

@@ -8,7 +8,7 @@ use caucus::{Basis, ContestId, CountyId, PoolId, Refusal, Results, Rules, Totals
 
 use crate::apply_error::ApplyError;
 use crate::codec::DecodeError;
-use crate::rows::{self, Area, RowKey as _, Sums};
+use crate::rows::{self, Area, RowKey as _, SumsKey};
 use crate::tables::{Fault, Table, Tables};
 
 /// How many units are under review, by area. Areas without any are left out.
@@ -21,15 +21,15 @@ pub struct HeldUnits {
 }
 
 /// All sums on one basis.
-pub(crate) fn read<T: Tables>(tables: &T, sums: Sums) -> Result<Totals, Fault> {
-    let counties = rows::COUNTY_TOTALS.with_prefix(tables, &sums)?;
-    let pools = rows::POOL_TOTALS.with_prefix(tables, &sums)?;
+pub(crate) fn read<T: Tables>(tables: &T, key: SumsKey) -> Result<Totals, Fault> {
+    let counties = rows::COUNTY_TOTALS.with_prefix(tables, &key)?;
+    let pools = rows::POOL_TOTALS.with_prefix(tables, &key)?;
     let mut totals = Totals {
         counties: counties.into_iter().collect(),
         pools: pools.into_iter().collect(),
         ..Totals::default()
     };
-    for (district, total) in rows::PRECINCTS_TOTALS.with_prefix(tables, &sums)? {
+    for (district, total) in rows::PRECINCTS_TOTALS.with_prefix(tables, &key)? {
         match district {
             None => totals.precincts = total,
             Some(id) => {
@@ -49,23 +49,30 @@ pub(crate) fn results<'r, T: Tables>(
     let scale = rows::SCALE.get(tables)?;
     let scale = scale.ok_or(corrupt(Table::Meta, "the scale is missing"))?;
     let counties = rows::counties(tables)?;
-    let of_part = |part: &'r Rules| {
-        let mut totals = read(tables, (part.contest().map(|contest| contest.id), basis))?;
+    let contest_results = |contest_rules: &'r Rules| {
+        let mut totals = read(
+            tables,
+            (contest_rules.contest().map(|contest| contest.id), basis),
+        )?;
         share_attendance(tables, &mut totals)?;
-        let results = totals.results(basis, &counties, part, &scale);
+        let results = totals.results(basis, &counties, contest_rules, &scale);
         Ok((
-            part,
+            contest_rules,
             results.map_err(|error| apply_error(Table::CountyTotal, error))?,
         ))
     };
-    rules.parts().map(of_part).collect()
+    rules.parts().map(contest_results).collect()
 }
 
 /// The results of all parts of these rules as one, see [`Results::of_parts`].
-pub(crate) fn joined(rules: &Rules, basis: Basis, mut parts: Vec<(&Rules, Results)>) -> Results {
-    match parts.pop_if(|_| !rules.has_contests()) {
-        Some((_, only)) => only,
-        None => Results::of_parts(basis, parts),
+pub(crate) fn join_contests(
+    rules: &Rules,
+    basis: Basis,
+    mut contests: Vec<(&Rules, Results)>,
+) -> Results {
+    match contests.pop_if(|_| !rules.has_contests()) {
+        Some((_, results)) => results,
+        None => Results::of_parts(basis, contests),
     }
 }
 
@@ -73,28 +80,31 @@ pub(crate) fn joined(rules: &Rules, basis: Basis, mut parts: Vec<(&Rules, Result
 /// if only verified or released sites are added up.
 pub(crate) fn share_attendance<T: Tables>(tables: &T, totals: &mut Totals) -> Result<(), Fault> {
     for (id, pool) in &mut totals.pools {
-        let whole = rows::POOL_TOTALS.get(tables, &((None, Basis::Reported), id.clone()))?;
-        if let Some(whole) = whole {
-            pool.attendees = whole.attendees;
+        let pool_total = rows::POOL_TOTALS.get(tables, &((None, Basis::Reported), id.clone()))?;
+        if let Some(pool_total) = pool_total {
+            pool.attendees = pool_total.attendees;
         }
     }
     Ok(())
 }
 
 /// How many units are under review, by county and by pool. Areas without any are left out.
-pub(crate) fn held<T: Tables>(tables: &T, contest: Option<ContestId>) -> Result<HeldUnits, Fault> {
-    let mut held = HeldUnits::default();
-    let found = rows::HELD_UNITS.under(tables, &contest.to_prefix(), usize::MAX)?;
-    for ((_, area), units) in found
+pub(crate) fn held_units<T: Tables>(
+    tables: &T,
+    contest: Option<ContestId>,
+) -> Result<HeldUnits, Fault> {
+    let mut held_units = HeldUnits::default();
+    let held_rows = rows::HELD_UNITS.scan(tables, &contest.to_prefix(), usize::MAX)?;
+    for ((_, area), units) in held_rows
         .into_iter()
         .filter(|((row_contest, _), _)| *row_contest == contest)
     {
         match area {
-            Area::County(id) => held.counties.insert(id, units),
-            Area::Pool(id) => held.pools.insert(id, units),
+            Area::County(id) => held_units.counties.insert(id, units),
+            Area::Pool(id) => held_units.pools.insert(id, units),
         };
     }
-    Ok(held)
+    Ok(held_units)
 }
 
 pub(crate) const fn corrupt(table: Table, what: DecodeError) -> Fault {

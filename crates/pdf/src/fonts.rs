@@ -9,8 +9,8 @@ use subsetter::GlyphRemapper;
 use text::windows_1252;
 use ttf_parser::{Face, GlyphId};
 
-const REGULAR: &[u8] = include_bytes!("../fonts/NotoSans-Regular.ttf");
-const BOLD: &[u8] = include_bytes!("../fonts/NotoSans-Bold.ttf");
+const REGULAR_TTF: &[u8] = include_bytes!("../fonts/NotoSans-Regular.ttf");
+const BOLD_TTF: &[u8] = include_bytes!("../fonts/NotoSans-Bold.ttf");
 
 /// The encoding of an embedded font: a character's code is the number of its glyph.
 const IDENTITY: SystemInfo<'static> = SystemInfo {
@@ -54,18 +54,20 @@ pub(crate) struct Fonts {
 impl Fonts {
     pub(crate) fn new() -> Self {
         Self {
-            regular: EmbeddedFont::new(b"N", b"NotoSans", REGULAR),
-            bold: EmbeddedFont::new(b"M", b"NotoSans-Bold", BOLD),
+            regular: EmbeddedFont::new(b"N", b"NotoSans", REGULAR_TTF),
+            bold: EmbeddedFont::new(b"M", b"NotoSans-Bold", BOLD_TTF),
         }
     }
 
     /// The characters of a text that no font has.
-    pub(crate) fn missing(&self, text: &str) -> Vec<char> {
+    pub(crate) fn missing_letters(&self, text: &str) -> Vec<char> {
         let mut missing: Vec<char> = if is_standard(text) {
             Vec::new()
         } else {
-            let has = |character: &char| self.regular.glyph(*character).is_some();
-            text.chars().filter(|character| !has(character)).collect()
+            let has_glyph = |character: &char| self.regular.glyph(*character).is_some();
+            text.chars()
+                .filter(|character| !has_glyph(character))
+                .collect()
         };
         missing.sort_unstable();
         missing.dedup();
@@ -73,16 +75,16 @@ impl Fonts {
     }
 
     /// Writes a text from this point on. Characters that no font has are omitted, but such texts were refused before.
-    pub(crate) fn show(
+    pub(crate) fn write_text(
         &mut self,
         page: &mut Content,
-        kind: Typeface,
+        typeface: Typeface,
         size: f32,
         (x, y): (f32, f32),
         text: &str,
     ) {
-        let (font, bytes) = match (windows_1252(text), kind) {
-            (Some(bytes), _) => (kind.name(), bytes),
+        let (font, bytes) = match (windows_1252(text), typeface) {
+            (Some(bytes), _) => (typeface.name(), bytes),
             (None, Typeface::Plain) => (self.regular.name, self.regular.encode(text)),
             (None, Typeface::Bold | Typeface::Monospace) => {
                 (self.bold.name, self.bold.encode(text))
@@ -109,9 +111,9 @@ impl Fonts {
     }
 
     /// The embedded fonts that were used.
-    pub(crate) fn used(&self) -> impl Iterator<Item = &EmbeddedFont> {
-        let both = [&self.regular, &self.bold].into_iter();
-        both.filter(|font| !font.characters.is_empty())
+    pub(crate) fn used_fonts(&self) -> impl Iterator<Item = &EmbeddedFont> {
+        let fonts = [&self.regular, &self.bold].into_iter();
+        fonts.filter(|font| !font.characters.is_empty())
     }
 }
 
@@ -124,7 +126,7 @@ fn is_standard(text: &str) -> bool {
 pub(crate) struct EmbeddedFont {
     /// Its name on every page.
     pub(crate) name: Name<'static>,
-    title: &'static [u8],
+    base_name: &'static [u8],
     file: &'static [u8],
     /// Always present: the file is part of the program, and a test reads it.
     face: Option<Face<'static>>,
@@ -134,10 +136,10 @@ pub(crate) struct EmbeddedFont {
 }
 
 impl EmbeddedFont {
-    fn new(name: &'static [u8], title: &'static [u8], file: &'static [u8]) -> Self {
+    fn new(name: &'static [u8], base_name: &'static [u8], file: &'static [u8]) -> Self {
         Self {
             name: Name(name),
-            title,
+            base_name,
             file,
             face: Face::parse(file, 0).ok(),
             glyphs: GlyphRemapper::new(),
@@ -168,24 +170,24 @@ impl EmbeddedFont {
         bytes
     }
 
-    /// Writes the font as [`OBJECTS_PER_FONT`] objects, starting with `first`. Returns none if the font cannot be reduced
+    /// Writes the font as [`OBJECTS_PER_FONT`] objects, starting with `first_id`. Returns none if the font cannot be reduced
     /// to the glyphs that were used.
-    pub(crate) fn write(&self, pdf: &mut Pdf, first: i32) -> Option<()> {
+    pub(crate) fn write(&self, pdf: &mut Pdf, first_id: i32) -> Option<()> {
         let [font, glyphs, descriptor, file, unicode_map] =
-            [0, 1, 2, 3, 4].map(|index| Ref::new(first.saturating_add(index)));
+            [0, 1, 2, 3, 4].map(|index| Ref::new(first_id.saturating_add(index)));
         let face = self.face.as_ref()?;
         let subset = subsetter::subset(self.file, 0, &self.glyphs).ok()?;
         // The prefix marks a font that does not contain all its glyphs.
-        let title = [b"TALLYN+", self.title].concat();
-        let title = Name(&title);
+        let base_name = [b"TALLYN+", self.base_name].concat();
+        let base_name = Name(&base_name);
         pdf.type0_font(font)
-            .base_font(title)
+            .base_font(base_name)
             .encoding_predefined(Name(b"Identity-H"))
             .descendant_font(glyphs)
             .to_unicode(unicode_map);
         let mut cid = pdf.cid_font(glyphs);
         cid.subtype(CidFontType::Type2)
-            .base_font(title)
+            .base_font(base_name)
             .system_info(IDENTITY)
             .font_descriptor(descriptor)
             .cid_to_gid_map_predefined(Name(b"Identity"));
@@ -196,12 +198,12 @@ impl EmbeddedFont {
         cid.widths().consecutive(0, widths);
         drop(cid);
         let area = face.global_bounding_box();
-        let [left, low, right, high] =
+        let [left, bottom, right, top] =
             [area.x_min, area.y_min, area.x_max, area.y_max].map(f32::from);
         pdf.font_descriptor(descriptor)
-            .name(title)
+            .name(base_name)
             .flags(FontFlags::SYMBOLIC)
-            .bbox(Rect::new(left, low, right, high))
+            .bbox(Rect::new(left, bottom, right, top))
             .italic_angle(0.0)
             .ascent(f32::from(face.ascender()))
             .descent(f32::from(face.descender()))

@@ -2,8 +2,8 @@
 
 use crate::fonts::{Fonts, Typeface};
 use crate::page::{MARGIN, Page};
-use crate::qr::TooLarge;
-use crate::{Paper, Sheet};
+use crate::qr::QrTooLarge;
+use crate::{PageContent, Paper};
 
 /// The tasks of one role on caucus night, on one page in one language.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -34,7 +34,7 @@ const MAX_TYPE_SIZE: f32 = 12.5;
 /// The smallest type size that people can read at arm's length.
 const MIN_TYPE_SIZE: f32 = 8.0;
 
-impl Sheet for Guide {
+impl PageContent for Guide {
     fn texts(&self) -> Vec<&str> {
         let facts = self.facts.iter();
         let items = self.sections.iter().flat_map(|section| &section.items);
@@ -44,7 +44,7 @@ impl Sheet for Guide {
         texts.chain(titles).map(String::as_str).collect()
     }
 
-    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, TooLarge> {
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge> {
         let mut size = MAX_TYPE_SIZE;
         loop {
             let mut page = Page::new(paper, fonts);
@@ -60,16 +60,16 @@ impl Sheet for Guide {
 impl Guide {
     fn write(&self, page: &mut Page<'_>, size: f32) {
         if !self.banner.is_empty() {
-            page.indented(Typeface::Bold, 2.0 * size, 0.0, &self.banner);
+            page.paragraph(Typeface::Bold, 2.0 * size, 0.0, &self.banner);
         }
-        page.indented(Typeface::Bold, 1.7 * size, 0.0, &self.title);
+        page.paragraph(Typeface::Bold, 1.7 * size, 0.0, &self.title);
         page.y -= 0.5 * size;
         for (name, value) in &self.facts {
-            page.indented(Typeface::Bold, 1.1 * size, 0.0, &format!("{name}: {value}"));
+            page.paragraph(Typeface::Bold, 1.1 * size, 0.0, &format!("{name}: {value}"));
         }
         for section in &self.sections {
             page.y -= size;
-            page.indented(Typeface::Bold, 1.2 * size, 0.0, &section.title);
+            page.paragraph(Typeface::Bold, 1.2 * size, 0.0, &section.title);
             for (name, text) in &section.items {
                 page.y -= 0.3 * size;
                 let is_number = name.chars().all(|ch| ch.is_ascii_digit());
@@ -78,9 +78,9 @@ impl Guide {
                     page.line(Typeface::Bold, size, MARGIN, name);
                     page.y = top;
                 } else {
-                    page.indented(Typeface::Bold, size, 0.0, name);
+                    page.paragraph(Typeface::Bold, size, 0.0, name);
                 }
-                page.indented(Typeface::Plain, size, 1.8 * size, text);
+                page.paragraph(Typeface::Plain, size, 1.8 * size, text);
             }
         }
     }

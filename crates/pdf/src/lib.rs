@@ -15,7 +15,7 @@ pub mod statement;
 use pdf_writer::{Name, Pdf, Rect, Ref};
 
 use self::fonts::{Fonts, OBJECTS_PER_FONT, Typeface};
-use self::qr::TooLarge;
+use self::qr::QrTooLarge;
 
 pub use guide::{Guide, Section};
 pub use sheet::{PrintedSheets, ReportingSheet, banner, sheets, sheets_with_spares_of};
@@ -51,10 +51,10 @@ impl Paper {
 /// A telephone code in groups of three, as it is printed for reading aloud.
 pub fn in_threes(code: &str) -> String {
     let symbols: Vec<char> = code.chars().filter(|symbol| *symbol != '-').collect();
-    let groups = symbols
+    let chunks = symbols
         .chunks(3)
-        .map(|group| group.iter().collect::<String>());
-    groups.collect::<Vec<_>>().join(" ")
+        .map(|chunk| chunk.iter().collect::<String>());
+    chunks.collect::<Vec<_>>().join(" ")
 }
 
 /// One card, which is printed on one sheet.
@@ -109,20 +109,20 @@ pub enum NoticeKind {
 }
 
 /// Content that is printed on one page.
-trait Sheet {
+trait PageContent {
     fn texts(&self) -> Vec<&str>;
     /// Draws the content of its page.
-    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, TooLarge>;
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge>;
 }
 
-impl Sheet for Card {
+impl PageContent for Card {
     fn texts(&self) -> Vec<&str> {
         let facts = self.facts.iter().flat_map(|(name, value)| [name, value]);
         let texts = [&self.banner, &self.title].into_iter().chain(facts);
         let notice = self.notice.iter().flat_map(|notice| &notice.lines);
-        let second = self.second.iter();
+        let second_qr = self.second.iter();
         texts
-            .chain(second.flat_map(|it| it.advice.iter().chain([&it.address])))
+            .chain(second_qr.flat_map(|it| it.advice.iter().chain([&it.address])))
             .chain(notice)
             .chain(&self.groups)
             .chain(&self.advice)
@@ -130,7 +130,7 @@ impl Sheet for Card {
             .collect()
     }
 
-    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, TooLarge> {
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge> {
         page::draw(self, paper, fonts)
     }
 }
@@ -165,22 +165,22 @@ pub enum Error {
 }
 
 fn quoted_list(characters: &[char]) -> String {
-    let each = characters.iter().map(|character| format!("`{character}`"));
-    each.collect::<Vec<_>>().join(", ")
+    let quoted = characters.iter().map(|character| format!("`{character}`"));
+    quoted.collect::<Vec<_>>().join(", ")
 }
 
 /// The letters of a text that cannot be printed, each once.
 pub fn unprintable(text: &str) -> Vec<char> {
-    Fonts::new().missing(text)
+    Fonts::new().missing_letters(text)
 }
 
-const CATALOG: i32 = 1;
-const PAGES: i32 = 2;
-const PLAIN: i32 = 3;
-const BOLD: i32 = 4;
-const MONOSPACE: i32 = 5;
-/// From here on, each sheet has two objects: the page and its content.
-const FIRST_PAGE: i32 = 6;
+const CATALOG_ID: i32 = 1;
+const PAGE_TREE_ID: i32 = 2;
+const PLAIN_FONT_ID: i32 = 3;
+const BOLD_FONT_ID: i32 = 4;
+const MONO_FONT_ID: i32 = 5;
+/// From here on, each page has two objects: itself and its content.
+const FIRST_PAGE_ID: i32 = 6;
 
 /// Returns the cards as one PDF, with one sheet for each card.
 pub fn cards(paper: Paper, cards: &[Card]) -> Result<Vec<u8>, Error> {
@@ -192,47 +192,48 @@ pub fn guides(paper: Paper, guides: &[Guide]) -> Result<Vec<u8>, Error> {
     document(paper, guides)
 }
 
-fn document(paper: Paper, sheets: &[impl Sheet]) -> Result<Vec<u8>, Error> {
-    let count = i32::try_from(sheets.len()).map_err(|_| Error::TooMany)?;
+fn document(paper: Paper, pages: &[impl PageContent]) -> Result<Vec<u8>, Error> {
+    let count = i32::try_from(pages.len()).map_err(|_| Error::TooMany)?;
     let mut fonts = Fonts::new();
-    let drawn = draw(paper, sheets, &mut fonts)?;
+    let contents = draw_pages(paper, pages, &mut fonts)?;
     // The embedded fonts come after all pages, so that the pages' object numbers do not depend on them.
     let first_font_id = count
         .checked_mul(2)
-        .and_then(|pages| pages.checked_add(FIRST_PAGE));
+        .and_then(|ids| ids.checked_add(FIRST_PAGE_ID));
     let first_font_id = first_font_id.ok_or(Error::TooMany)?;
-    let page_ids = (FIRST_PAGE..first_font_id).step_by(2);
+    let page_ids = (FIRST_PAGE_ID..first_font_id).step_by(2);
     let embedded: Vec<_> = (first_font_id..)
         .step_by(OBJECTS_PER_FONT)
-        .zip(fonts.used())
+        .zip(fonts.used_fonts())
         .collect();
     let mut pdf = Pdf::new();
-    pdf.catalog(Ref::new(CATALOG)).pages(Ref::new(PAGES));
-    pdf.pages(Ref::new(PAGES))
+    pdf.catalog(Ref::new(CATALOG_ID))
+        .pages(Ref::new(PAGE_TREE_ID));
+    pdf.pages(Ref::new(PAGE_TREE_ID))
         .kids(page_ids.clone().map(Ref::new))
         .count(count);
     for (id, base) in [
-        (PLAIN, "Helvetica"),
-        (BOLD, "Helvetica-Bold"),
-        (MONOSPACE, "Courier-Bold"),
+        (PLAIN_FONT_ID, "Helvetica"),
+        (BOLD_FONT_ID, "Helvetica-Bold"),
+        (MONO_FONT_ID, "Courier-Bold"),
     ] {
         pdf.type1_font(Ref::new(id))
             .base_font(Name(base.as_bytes()))
             .encoding_predefined(Name(b"WinAnsiEncoding"));
     }
     let (width, height) = paper.size();
-    for (content, id) in drawn.iter().zip(page_ids) {
+    for (content, id) in contents.iter().zip(page_ids) {
         let content_id = Ref::new(id.saturating_add(1));
         let mut page = pdf.page(Ref::new(id));
         page.media_box(Rect::new(0.0, 0.0, width, height))
-            .parent(Ref::new(PAGES))
+            .parent(Ref::new(PAGE_TREE_ID))
             .contents(content_id);
         let mut resources = page.resources();
         let mut font_dict = resources.fonts();
         font_dict
-            .pair(Typeface::Plain.name(), Ref::new(PLAIN))
-            .pair(Typeface::Bold.name(), Ref::new(BOLD))
-            .pair(Typeface::Monospace.name(), Ref::new(MONOSPACE));
+            .pair(Typeface::Plain.name(), Ref::new(PLAIN_FONT_ID))
+            .pair(Typeface::Bold.name(), Ref::new(BOLD_FONT_ID))
+            .pair(Typeface::Monospace.name(), Ref::new(MONO_FONT_ID));
         for (id, font) in &embedded {
             font_dict.pair(font.name, Ref::new(*id));
         }
@@ -247,18 +248,22 @@ fn document(paper: Paper, sheets: &[impl Sheet]) -> Result<Vec<u8>, Error> {
     Ok(pdf.finish())
 }
 
-/// Draws the content of each sheet. An error names a text with letters that no font has.
-fn draw(paper: Paper, sheets: &[impl Sheet], fonts: &mut Fonts) -> Result<Vec<Vec<u8>>, Error> {
-    for text in sheets.iter().flat_map(Sheet::texts) {
-        let characters = fonts.missing(text);
+/// Draws the content of each page. An error names a text with letters that no font has.
+fn draw_pages(
+    paper: Paper,
+    pages: &[impl PageContent],
+    fonts: &mut Fonts,
+) -> Result<Vec<Vec<u8>>, Error> {
+    for text in pages.iter().flat_map(PageContent::texts) {
+        let characters = fonts.missing_letters(text);
         if !characters.is_empty() {
             let text = text.to_owned();
             return Err(Error::Unprintable { text, characters });
         }
     }
-    let drawn = (1..).zip(sheets).map(|(number, sheet)| {
-        let drawn = sheet.draw(paper, fonts);
-        drawn.map_err(|TooLarge| Error::CodeTooLarge { card: number })
+    let drawn = (1..).zip(pages).map(|(number, page)| {
+        let drawn = page.draw(paper, fonts);
+        drawn.map_err(|QrTooLarge| Error::CodeTooLarge { card: number })
     });
     drawn.collect()
 }

@@ -1,53 +1,53 @@
-//! One sheet, drawn from the top down.
+//! One page, drawn from the top down.
 
 use pdf_writer::Content;
 
 use crate::fonts::{Fonts, Typeface};
-use crate::qr::{self, TooLarge};
+use crate::qr::{self, QrTooLarge};
 use crate::{Card, Notice, NoticeKind, Paper};
 
 /// The margin at every edge, because printers cannot print there.
 pub(crate) const MARGIN: f32 = 50.0;
 
-/// The side of a code: 60 mm. A phone can read it at arm's length.
-pub(crate) const CODE_SIDE: f32 = 170.0;
+/// The side of a QR code: 60 mm. A phone can read it at arm's length.
+pub(crate) const QR_SIDE: f32 = 170.0;
 
 /// The side of a second code: 39 mm, with squares of more than half a millimetre.
-const SECOND_CODE_SIDE: f32 = 110.0;
+const SMALL_QR_SIDE: f32 = 110.0;
 
 /// The type size of the banner, if the paper is wide enough for it.
 const BANNER_SIZE: f32 = 44.0;
 
 const TITLE_SIZE: f32 = 22.0;
 
-/// Space for a group's number in front of the group.
+/// Space for a chunk's number in front of the chunk.
 const NUMBER_WIDTH: f32 = 22.0;
 
-/// Groups in one column. Among so few, readers find their place again at a glance.
-const GROUPS_PER_COLUMN: usize = 7;
+/// Chunks in one column. Among so few, readers find their place again at a glance.
+const CHUNKS_PER_COLUMN: usize = 7;
 
-/// Space between two columns of groups.
-const GAP: f32 = 30.0;
+/// Space between two columns of chunks.
+const COLUMN_GAP: f32 = 30.0;
 
-/// The largest type size of groups. Long codes in several columns get a smaller one, so that none runs off the paper.
-const GROUP_SIZE: f32 = 20.0;
+/// The largest type size of chunks. Long codes in several columns get a smaller one, so that none runs off the paper.
+const CHUNK_TYPE_SIZE: f32 = 20.0;
 
 /// The width of a character relative to its height. All characters of Courier have the same width.
 const COURIER_WIDTH: f32 = 0.6;
 
 /// Draws a card and returns the content of its page.
-pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, TooLarge> {
-    let mut sheet = Page::new(paper, fonts);
+pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge> {
+    let mut page = Page::new(paper, fonts);
     if !card.banner.is_empty() {
         // The banner must not be cut off at the edge.
-        let size = BANNER_SIZE.min(sheet.width / text_width(sheet.fonts, &card.banner));
-        sheet.line(Typeface::Bold, size, MARGIN, &card.banner);
+        let size = BANNER_SIZE.min(page.width / text_width(page.fonts, &card.banner));
+        page.line(Typeface::Bold, size, MARGIN, &card.banner);
     }
-    let size = TITLE_SIZE.min(sheet.width / text_width(sheet.fonts, &card.title));
-    sheet.line(Typeface::Bold, size, MARGIN, &card.title);
-    sheet.y -= 6.0;
+    let size = TITLE_SIZE.min(page.width / text_width(page.fonts, &card.title));
+    page.line(Typeface::Bold, size, MARGIN, &card.title);
+    page.y -= 6.0;
     if let Some(notice) = &card.notice {
-        sheet.notice(notice);
+        page.draw_notice(notice);
     }
     for (index, (name, value)) in card.facts.iter().enumerate() {
         // The first fact says whose card it is, which people must see from afar.
@@ -56,73 +56,77 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
         } else {
             (Typeface::Plain, 12.0)
         };
-        sheet.indented(font, size, 0.0, &format!("{name}: {value}"));
+        page.paragraph(font, size, 0.0, &format!("{name}: {value}"));
     }
-    sheet.y -= 14.0;
-    let top = sheet.y;
+    page.y -= 14.0;
+    let top = page.y;
     let mut left = MARGIN;
-    if let Some(scan) = &card.scan {
-        sheet.code(scan, CODE_SIDE)?;
-        left += CODE_SIDE + GAP;
+    if let Some(qr_text) = &card.scan {
+        page.draw_qr(qr_text, QR_SIDE)?;
+        left += QR_SIDE + COLUMN_GAP;
     }
-    let columns = card.groups.chunks(GROUPS_PER_COLUMN);
-    let characters: f32 = columns.clone().map(longest).sum();
-    let gaps = columns.clone().map(|_| NUMBER_WIDTH + GAP).sum::<f32>() - GAP;
-    let available = MARGIN + sheet.width - left - gaps;
-    let size = GROUP_SIZE.min(available / (characters.max(1.0) * COURIER_WIDTH));
-    let mut lowest = sheet.y;
-    for (first, column) in (0..).step_by(GROUPS_PER_COLUMN).zip(columns) {
-        sheet.y = top;
-        for (number, group) in (first + 1..).zip(column) {
-            // The number is in another typeface, so that people don't read or type it with the group.
-            let group_x = left + NUMBER_WIDTH;
-            sheet.line(Typeface::Monospace, size, group_x, group);
+    let columns = card.groups.chunks(CHUNKS_PER_COLUMN);
+    let characters: f32 = columns.clone().map(max_length).sum();
+    let gaps = columns
+        .clone()
+        .map(|_| NUMBER_WIDTH + COLUMN_GAP)
+        .sum::<f32>()
+        - COLUMN_GAP;
+    let available = MARGIN + page.width - left - gaps;
+    let size = CHUNK_TYPE_SIZE.min(available / (characters.max(1.0) * COURIER_WIDTH));
+    let mut bottom = page.y;
+    for (offset, column) in (0..).step_by(CHUNKS_PER_COLUMN).zip(columns) {
+        page.y = top;
+        for (number, chunk) in (offset + 1..).zip(column) {
+            // The number is in another typeface, so that people don't read or type it with the chunk.
+            let chunk_x = left + NUMBER_WIDTH;
+            page.line(Typeface::Monospace, size, chunk_x, chunk);
             if card.groups.len() > 1 {
-                sheet.write_inline(Typeface::Plain, 10.0, left, &format!("{number}."));
+                page.write_inline(Typeface::Plain, 10.0, left, &format!("{number}."));
             }
         }
-        left += NUMBER_WIDTH + longest(column) * size * COURIER_WIDTH + GAP;
-        lowest = lowest.min(sheet.y);
+        left += NUMBER_WIDTH + max_length(column) * size * COURIER_WIDTH + COLUMN_GAP;
+        bottom = bottom.min(page.y);
     }
-    sheet.y = lowest;
-    draw_foot(&mut sheet, card)?;
-    Ok(sheet.finish())
+    page.y = bottom;
+    draw_foot(&mut page, card)?;
+    Ok(page.finish())
 }
 
 /// Draws the instructions and the second code. They need a smaller type to share the page.
-fn draw_foot(sheet: &mut Page<'_>, card: &Card) -> Result<(), TooLarge> {
+fn draw_foot(page: &mut Page<'_>, card: &Card) -> Result<(), QrTooLarge> {
     let (size, gap) = if card.second.is_some() {
         (10.5, 4.0)
     } else {
         (12.5, 10.0)
     };
-    sheet.y -= 2.0 * gap;
+    page.y -= 2.0 * gap;
     for paragraph in &card.advice {
-        sheet.indented(Typeface::Plain, size, 0.0, paragraph);
-        sheet.y -= gap;
+        page.paragraph(Typeface::Plain, size, 0.0, paragraph);
+        page.y -= gap;
     }
-    let Some(second) = &card.second else {
+    let Some(second_qr) = &card.second else {
         return Ok(());
     };
-    sheet.y -= gap;
-    sheet.rule(MARGIN, sheet.width);
-    sheet.y -= 10.0;
-    let (top, indent) = (sheet.y, SECOND_CODE_SIDE + 16.0);
-    sheet.code(&second.scan, SECOND_CODE_SIDE)?;
-    sheet.y = top;
-    for sentence in &second.advice {
-        sheet.indented(Typeface::Bold, 12.0, indent, sentence);
-        sheet.y -= gap;
+    page.y -= gap;
+    page.draw_rule(MARGIN, page.width);
+    page.y -= 10.0;
+    let (top, indent) = (page.y, SMALL_QR_SIDE + 16.0);
+    page.draw_qr(&second_qr.scan, SMALL_QR_SIDE)?;
+    page.y = top;
+    for sentence in &second_qr.advice {
+        page.paragraph(Typeface::Bold, 12.0, indent, sentence);
+        page.y -= gap;
     }
-    let size = 13.0_f32.min((sheet.width - indent) / text_width(sheet.fonts, &second.address));
-    sheet.line(Typeface::Plain, size, MARGIN + indent, &second.address);
+    let size = 13.0_f32.min((page.width - indent) / text_width(page.fonts, &second_qr.address));
+    page.line(Typeface::Plain, size, MARGIN + indent, &second_qr.address);
     Ok(())
 }
 
-/// The characters of the longest group in a column.
-fn longest(column: &[String]) -> f32 {
-    let longest = column.iter().map(|group| group.chars().count()).max();
-    f32::from(u16::try_from(longest.unwrap_or(0)).unwrap_or(u16::MAX))
+/// The characters of the longest chunk in a column.
+fn max_length(column: &[String]) -> f32 {
+    let max_length = column.iter().map(|chunk| chunk.chars().count()).max();
+    f32::from(u16::try_from(max_length.unwrap_or(0)).unwrap_or(u16::MAX))
 }
 
 /// A page that is written from the top down.
@@ -151,14 +155,14 @@ impl<'f> Page<'f> {
     }
 
     /// Draws a rule in a bar as wide as the page, in the largest type that fits.
-    fn notice(&mut self, notice: &Notice) {
-        const LARGEST: f32 = 17.0;
-        const EDGE: f32 = 8.0;
-        let available = self.width - 2.0 * EDGE;
+    fn draw_notice(&mut self, notice: &Notice) {
+        const MAX_TYPE_SIZE: f32 = 17.0;
+        const PADDING: f32 = 8.0;
+        let available = self.width - 2.0 * PADDING;
         let widths = notice.lines.iter().map(|line| text_width(self.fonts, line));
-        let size = widths.fold(LARGEST, |size, width| size.min(available / width));
+        let size = widths.fold(MAX_TYPE_SIZE, |size, width| size.min(available / width));
         let lines = u16::try_from(notice.lines.len()).unwrap_or(u16::MAX);
-        let height = f32::from(lines) * size * 1.3 + 2.0 * EDGE;
+        let height = f32::from(lines) * size * 1.3 + 2.0 * PADDING;
         let bottom = self.y - height;
         self.content.save_state();
         self.content.rect(MARGIN, bottom, self.width, height);
@@ -173,34 +177,34 @@ impl<'f> Page<'f> {
             }
         }
         // This leaves room below the text for its descenders.
-        self.y -= EDGE - 3.0;
+        self.y -= PADDING - 3.0;
         for line in &notice.lines {
-            self.line(Typeface::Bold, size, MARGIN + EDGE, line);
+            self.line(Typeface::Bold, size, MARGIN + PADDING, line);
         }
         self.content.restore_state();
         self.y = bottom - 8.0;
     }
 
-    pub(crate) fn line(&mut self, kind: Typeface, size: f32, x: f32, text: &str) {
+    pub(crate) fn line(&mut self, typeface: Typeface, size: f32, x: f32, text: &str) {
         self.y -= size * 1.3;
-        self.write_inline(kind, size, x, text);
+        self.write_inline(typeface, size, x, text);
     }
 
     /// Writes text on the same line as the last one.
-    pub(crate) fn write_inline(&mut self, kind: Typeface, size: f32, x: f32, text: &str) {
+    pub(crate) fn write_inline(&mut self, typeface: Typeface, size: f32, x: f32, text: &str) {
         self.fonts
-            .show(&mut self.content, kind, size, (x, self.y), text);
+            .write_text(&mut self.content, typeface, size, (x, self.y), text);
     }
 
     /// Writes a paragraph at the distance `indent` from the margin, broken between words into lines.
-    pub(crate) fn indented(&mut self, kind: Typeface, size: f32, indent: f32, text: &str) {
-        for line in wrapped(self.fonts, text, (self.width - indent) / size) {
-            self.line(kind, size, MARGIN + indent, &line);
+    pub(crate) fn paragraph(&mut self, typeface: Typeface, size: f32, indent: f32, text: &str) {
+        for line in wrap_lines(self.fonts, text, (self.width - indent) / size) {
+            self.line(typeface, size, MARGIN + indent, &line);
         }
     }
 
     /// Draws a thin horizontal line at the current height.
-    pub(crate) fn rule(&mut self, x: f32, width: f32) {
+    pub(crate) fn draw_rule(&mut self, x: f32, width: f32) {
         self.content
             .set_line_width(0.25)
             .move_to(x, self.y)
@@ -208,8 +212,8 @@ impl<'f> Page<'f> {
             .stroke();
     }
 
-    /// Draws a code as filled squares, with its upper left corner at the margin.
-    pub(crate) fn code(&mut self, text: &str, width: f32) -> Result<(), TooLarge> {
+    /// Draws a QR code as filled squares, with its upper left corner at the margin.
+    pub(crate) fn draw_qr(&mut self, text: &str, width: f32) -> Result<(), QrTooLarge> {
         let (dark_squares, side) = qr::dark_squares(text)?;
         let square = width / f32::from(side);
         for (column, row) in dark_squares {
@@ -224,11 +228,13 @@ impl<'f> Page<'f> {
 }
 
 /// Breaks a paragraph into lines. `width` is their greatest width relative to the height of the type.
-pub(crate) fn wrapped(fonts: &Fonts, paragraph: &str, width: f32) -> Vec<String> {
+pub(crate) fn wrap_lines(fonts: &Fonts, paragraph: &str, width: f32) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in paragraph.split_whitespace() {
         match lines.last_mut() {
-            Some(line) if text_width(fonts, line) + SPACE + text_width(fonts, word) <= width => {
+            Some(line)
+                if text_width(fonts, line) + SPACE_WIDTH + text_width(fonts, word) <= width =>
+            {
                 line.push(' ');
                 line.push_str(word);
             }
@@ -238,7 +244,7 @@ pub(crate) fn wrapped(fonts: &Fonts, paragraph: &str, width: f32) -> Vec<String>
     lines
 }
 
-const SPACE: f32 = 0.28;
+const SPACE_WIDTH: f32 = 0.28;
 
 /// The greatest possible width of a text, bold or not, relative to the height of its type. Only PDF viewers have the
 /// exact widths of Helvetica, so these are the largest in each group of characters.
@@ -247,7 +253,7 @@ pub(crate) fn text_width(fonts: &Fonts, text: &str) -> f32 {
         return width;
     }
     let widths = text.chars().map(|character| match character {
-        ' ' | '.' | ',' | ':' | ';' | '/' | '|' | '!' | '\'' => SPACE,
+        ' ' | '.' | ',' | ':' | ';' | '/' | '|' | '!' | '\'' => SPACE_WIDTH,
         'i' | 'j' | 'l' | 'f' | 't' | 'r' | 'I' | '(' | ')' | '-' => 0.39,
         'm' | 'w' | 'M' | 'W' | '@' => 0.95,
         'C' | 'D' | 'G' | 'H' | 'N' | 'O' | 'Q' | 'R' | 'U' => 0.78,

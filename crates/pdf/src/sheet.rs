@@ -19,8 +19,8 @@ use receipt::{Election, ElectionKind};
 use self::canvas::Canvas;
 use self::layout::Grid;
 use crate::fonts::Fonts;
-use crate::qr::TooLarge;
-use crate::{Error, Paper, Sheet};
+use crate::qr::QrTooLarge;
+use crate::{Error, PageContent, Paper};
 
 /// The sheet of one unit. The default is a blank spare.
 #[derive(Debug, Clone, Copy, Default)]
@@ -39,18 +39,24 @@ pub struct ReportingSheet<'s> {
 
 impl ReportingSheet<'_> {
     /// The rules of each copy to draw.
-    fn rules<'r>(&self, whole: &'r Rules, kinds: &[&'r Rules]) -> Vec<&'r Rules> {
+    fn rules_of_copies<'r>(
+        &self,
+        all_rules: &'r Rules,
+        sheet_rules: &[&'r Rules],
+    ) -> Vec<&'r Rules> {
         if let Some(unit) = self.unit {
-            return vec![whole.of_unit(unit)];
+            return vec![all_rules.of_unit(unit)];
         }
         if let Some(figures) = self.figures {
-            let kind = kinds.iter().find(|kind| figures.lists_cells_of(kind));
-            return vec![kind.copied().unwrap_or(whole)];
+            let rules = sheet_rules
+                .iter()
+                .find(|rules| figures.lists_cells_of(rules));
+            return vec![rules.copied().unwrap_or(all_rules)];
         }
-        if kinds.is_empty() {
-            vec![whole]
+        if sheet_rules.is_empty() {
+            vec![all_rules]
         } else {
-            kinds.to_vec()
+            sheet_rules.to_vec()
         }
     }
 }
@@ -73,9 +79,9 @@ pub fn sheets(
     election: &Election,
     sheets: &[ReportingSheet<'_>],
 ) -> Result<PrintedSheets, Error> {
-    let kinds = election.latest().rules().sheets();
-    let kinds: Vec<&Rules> = kinds.map(|(_, kind)| kind).collect();
-    sheets_with_spares_of(paper, election, sheets, &kinds)
+    let sheet_rules = election.latest().rules().sheets();
+    let sheet_rules: Vec<&Rules> = sheet_rules.map(|(_, rules)| rules).collect();
+    sheets_with_spares_of(paper, election, sheets, &sheet_rules)
 }
 
 /// Like [`sheets`], with spares of only these kinds of sheets. Without any, a spare has all contests.
@@ -83,12 +89,12 @@ pub fn sheets_with_spares_of(
     paper: Paper,
     election: &Election,
     sheets: &[ReportingSheet<'_>],
-    kinds: &[&Rules],
+    sheet_rules: &[&Rules],
 ) -> Result<PrintedSheets, Error> {
-    let (whole, fonts) = (election.latest().rules(), Fonts::new());
+    let (all_rules, fonts) = (election.latest().rules(), Fonts::new());
     let sheets = sheets.iter().flat_map(|&sheet| {
-        let each = sheet.rules(whole, kinds).into_iter();
-        each.map(move |rules| (sheet, rules))
+        let copies = sheet.rules_of_copies(all_rules, sheet_rules).into_iter();
+        copies.map(move |rules| (sheet, rules))
     });
     let mut pages = Vec::new();
     for (sheet, rules) in sheets {
@@ -131,15 +137,15 @@ struct SheetPage<'s> {
     grid: Grid,
 }
 
-impl Sheet for SheetPage<'_> {
+impl PageContent for SheetPage<'_> {
     /// No text is refused, because an election may have candidates whose names no font has.
     fn texts(&self) -> Vec<&str> {
         Vec::new()
     }
 
-    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, TooLarge> {
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge> {
         let mut canvas = Canvas::new(paper, fonts);
-        self.draw_code(&mut canvas)?;
+        self.draw_marks_and_qr(&mut canvas)?;
         self.draw_heading(&mut canvas);
         self.draw_figures(&mut canvas);
         self.draw_foot(&mut canvas);

@@ -22,10 +22,10 @@ pub fn arrivals(snapshot: &Snapshot) -> Vec<Arrival> {
         .map(|(unit, published)| (published.batch.ms(), unit))
         .collect();
     order.sort();
-    let start = order.first().map_or(0, |(first, _)| *first);
-    let arrival = |(position, (at, unit)): (u64, (u64, &UnitId))| Arrival {
+    let start = order.first().map_or(0, |(first_ms, _)| *first_ms);
+    let arrival = |(position, (batch_ms, unit)): (u64, (u64, &UnitId))| Arrival {
         unit: unit.clone(),
-        ms: at.saturating_sub(start).saturating_add(position),
+        ms: batch_ms.saturating_sub(start).saturating_add(position),
     };
     (0_u64..).zip(order).map(arrival).collect()
 }

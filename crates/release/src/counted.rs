@@ -22,9 +22,9 @@ use caucus::{
     Worksheet,
 };
 
-use files::{files, name_of, turnout_of};
+use files::{name_of, state_files, turnout_of};
 use spreadsheet::{Table, TableError, Wrong};
-use votes::{ListedPrecinct, Turnout, VOTE_COLUMNS, VotesFile, key};
+use votes::{ListedPrecinct, Turnout, VOTE_COLUMNS, VotesFile, name_key};
 
 /// The count of a night.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,21 +51,21 @@ pub struct State {
 }
 
 /// One precinct in one state, as read from the files.
-struct Precinct {
+struct PrecinctCount {
     votes: BTreeMap<GroupId, u64>,
     turnout: Turnout,
 }
 
 /// One state, as read from the files.
-struct CountFiles {
+struct ParsedState {
     name: String,
-    precincts: BTreeMap<UnitId, Precinct>,
+    precincts: BTreeMap<UnitId, PrecinctCount>,
     warnings: Vec<String>,
 }
 
 /// Whether a folder contains files of this kind.
 pub fn is_counted(folder: &Path) -> bool {
-    files(folder, "votes-").is_ok_and(|files| !files.is_empty())
+    state_files(folder, "votes-").is_ok_and(|files| !files.is_empty())
 }
 
 /// Whether a file of any name has the columns that mark a file of votes.
@@ -76,13 +76,13 @@ pub fn has_votes(file: &Path) -> bool {
 impl NightCount {
     /// Reads the first vote of a folder.
     pub fn read(folder: &Path) -> Result<Self, TableError> {
-        Self::from_files(folder, &files(folder, "votes-")?, None)
+        Self::from_files(folder, &state_files(folder, "votes-")?, None)
     }
 
     /// Reads the count of a file in `folder`: all states if it is named as one, or else the file alone. `office`
     /// chooses among several contests in one file.
     pub fn of_file(folder: &Path, file: &Path, office: Option<&str>) -> Result<Self, TableError> {
-        let mut states = files(folder, "votes-")?;
+        let mut states = state_files(folder, "votes-")?;
         // The same state may also be there in another format.
         states.retain(|state| {
             state.file_name() == file.file_name() || name_of(state) != name_of(file)
@@ -115,7 +115,7 @@ impl NightCount {
             ids_repeat: vote_files.iter().any(VotesFile::repeats_ids),
             ..PlaceNames::default()
         };
-        let turnouts = files(folder, "turnout-")?;
+        let turnouts = state_files(folder, "turnout-")?;
         let (mut states, mut others) = (Vec::new(), Vec::new());
         for mut votes in vote_files {
             if !names.is_same_vote(&votes) {
@@ -131,7 +131,7 @@ impl NightCount {
                     votes.name
                 )),
             }
-            states.push(names.state(votes)?);
+            states.push(names.parse_state(votes)?);
         }
         if states.is_empty() {
             let folder = folder.display().to_string();
@@ -150,13 +150,13 @@ struct PlaceNames {
     /// Whether counties number their precincts anew, so that an id needs its county.
     ids_repeat: bool,
     /// The ids of names that cannot be ids themselves.
-    shortened: BTreeMap<String, String>,
+    short_ids: BTreeMap<String, String>,
 }
 
 impl PlaceNames {
     /// Whether a file belongs to the same vote as those before it: it shares a candidate with them.
     fn is_same_vote(&self, votes: &VotesFile<'_>) -> bool {
-        let known: BTreeSet<String> = self.groups.values().map(|name| key(name)).collect();
+        let known: BTreeSet<String> = self.groups.values().map(|name| name_key(name)).collect();
         let mut candidates = votes
             .precincts
             .iter()
@@ -164,14 +164,14 @@ impl PlaceNames {
         known.is_empty() || candidates.any(|candidate| known.contains(candidate))
     }
 
-    fn state(&mut self, file: VotesFile<'_>) -> Result<CountFiles, TableError> {
+    fn parse_state(&mut self, file: VotesFile<'_>) -> Result<ParsedState, TableError> {
         let mut precincts = BTreeMap::new();
         for listed in &file.precincts {
             let mut votes = BTreeMap::new();
             for (candidate, (row, count)) in &listed.votes {
                 let group = row.parse(
                     "candidate",
-                    |_| GroupId::parse(&self.id(candidate)),
+                    |_| GroupId::parse(&self.to_id(candidate)),
                     Wrong::NotAName,
                 )?;
                 self.groups
@@ -179,26 +179,26 @@ impl PlaceNames {
                     .or_insert(row.name("candidate")?);
                 votes.insert(group, *count);
             }
-            let (unit, turnout) = (self.unit(listed)?, listed.turnout.unwrap_or_default());
+            let (unit, turnout) = (self.add_unit(listed)?, listed.turnout.unwrap_or_default());
             if precincts
-                .insert(unit.clone(), Precinct { votes, turnout })
+                .insert(unit.clone(), PrecinctCount { votes, turnout })
                 .is_some()
             {
                 return Err(listed.row.wrong("precinct", Wrong::Twice(unit.to_string())));
             }
         }
-        Ok(CountFiles {
+        Ok(ParsedState {
             name: file.name,
             precincts,
             warnings: file.warnings,
         })
     }
 
-    fn unit(&mut self, listed: &ListedPrecinct<'_>) -> Result<UnitId, TableError> {
+    fn add_unit(&mut self, listed: &ListedPrecinct<'_>) -> Result<UnitId, TableError> {
         let row = listed.row;
         let county = row.parse(
             "county",
-            |_| CountyId::parse(&self.id(&listed.county)),
+            |_| CountyId::parse(&self.to_id(&listed.county)),
             Wrong::NotAName,
         )?;
         let id = match listed.id() {
@@ -208,7 +208,7 @@ impl PlaceNames {
         };
         let unit = row.parse(
             "precinct_id",
-            |_| UnitId::parse(&self.id(&id)),
+            |_| UnitId::parse(&self.to_id(&id)),
             Wrong::NotAnId,
         )?;
         self.counties
@@ -221,14 +221,14 @@ impl PlaceNames {
     }
 
     /// The text itself if it can be an id. Otherwise its beginning, with a number that keeps it apart from others.
-    fn id(&mut self, text: &str) -> String {
+    fn to_id(&mut self, text: &str) -> String {
         if text.is_empty() || UnitId::parse(text).is_ok() {
             return text.to_owned();
         }
-        let number = format!("_{}", self.shortened.len().saturating_add(1));
-        let id = self.shortened.entry(text.to_owned()).or_insert_with(|| {
+        let number = format!("_{}", self.short_ids.len().saturating_add(1));
+        let id = self.short_ids.entry(text.to_owned()).or_insert_with(|| {
             let max_len = TOKEN_MAX.saturating_sub(number.len());
-            key(text)
+            name_key(text)
                 .chars()
                 .filter(char::is_ascii)
                 .take(max_len)
@@ -240,18 +240,18 @@ impl PlaceNames {
 
     fn into_count(
         self,
-        states: Vec<CountFiles>,
+        states: Vec<ParsedState>,
         others: Vec<String>,
     ) -> Result<NightCount, TableError> {
-        let all = || states.iter().flat_map(|state| &state.precincts);
+        let precincts = || states.iter().flat_map(|state| &state.precincts);
         let has = |field: fn(&Turnout) -> Option<u64>| {
-            all().any(|(_, precinct)| field(&precinct.turnout).is_some())
+            precincts().any(|(_, precinct)| field(&precinct.turnout).is_some())
         };
-        let (attended, rejected) = (has(|it| it.attended), has(|it| it.rejected));
-        let registered: BTreeMap<&UnitId, u64> = all()
+        let (has_attended, has_rejected) = (has(|it| it.attended), has(|it| it.rejected));
+        let registered: BTreeMap<&UnitId, u64> = precincts()
             .filter_map(|(unit, precinct)| Some((unit, precinct.turnout.registered?)))
             .collect();
-        let rules = rules(&self.groups, attended, rejected)?;
+        let rules = rules(&self.groups, has_attended, has_rejected)?;
         let counties = self.counties.into_iter().map(|(id, name)| County {
             id,
             worth: CountyWorth::Votes,
@@ -268,7 +268,7 @@ impl PlaceNames {
             Unit { id, kind, name }
         });
         let roster = Roster::new(counties, units).map_err(build_error)?;
-        let sheets = |state: CountFiles| State {
+        let sheets = |state: ParsedState| State {
             name: state.name,
             warnings: state.warnings,
             sheets: state
@@ -286,7 +286,7 @@ impl PlaceNames {
     }
 }
 
-impl Precinct {
+impl PrecinctCount {
     fn sheet(&self, rules: &Rules) -> Worksheet {
         let votes: u64 = self.votes.values().sum();
         let Turnout {
@@ -311,10 +311,10 @@ impl Precinct {
 /// rejected ballots were also counted, votes and rejected ballots must add up to the attendance.
 fn rules(
     groups: &BTreeMap<GroupId, String>,
-    attended: bool,
-    rejected: bool,
+    has_attended: bool,
+    has_rejected: bool,
 ) -> Result<Rules, TableError> {
-    let (room, checks) = match (attended, rejected) {
+    let (room, checks) = match (has_attended, has_rejected) {
         (false, _) => ("", ""),
         (true, false) => (
             "room attended People who came\n",
@@ -329,8 +329,8 @@ fn rules(
         .iter()
         .map(|(id, name)| format!("group {id} {name}\n"));
     let groups: String = groups.collect();
-    let head = "precinct-tally/rules/v1\ntitle A night that was counted before\n";
-    let text = format!("{head}{room}column votes Votes\nresult votes\n{checks}{groups}");
+    let header = "precinct-tally/rules/v1\ntitle A night that was counted before\n";
+    let text = format!("{header}{room}column votes Votes\nresult votes\n{checks}{groups}");
     Rules::parse(&text).map_err(|error| build_error(error.to_string()))
 }
 

@@ -32,7 +32,7 @@ mod snapshot;
 mod stamp;
 
 pub use arrivals::{Arrival, arrivals};
-pub use audit::{Audit, Part, PlacedFinding, Population, Reproduction, Subject, Worth};
+pub use audit::{Audit, ExactSdes, Fraction, PlacedFinding, Population, Reproduction, Subject};
 pub use counted::{NightCount, State, has_votes, is_counted};
 pub use places::{Places, UnitLabel};
 pub use published::Published;

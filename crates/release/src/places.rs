@@ -184,11 +184,11 @@ fn unit_id(row: Row<'_>, kind: &Kind) -> Result<UnitId, TableError> {
         Kind::Precinct { county, .. } => ("code", format!("{county}-{}", row.text("code"))),
         Kind::Satellite { .. } => ("precinct_id", format!("sat-{}", row.text("precinct_id"))),
     };
-    let plain = |character: char| match character {
+    let sanitise = |character: char| match character {
         'a'..='z' | 'A'..='Z' | '0'..='9' | '.' | '_' | '-' => character,
         _ => '-',
     };
-    let text: String = text.chars().map(plain).collect();
+    let text: String = text.chars().map(sanitise).collect();
     UnitId::parse(&text).map_err(|_| row.wrong(field, Wrong::NotAnId(text)))
 }
 

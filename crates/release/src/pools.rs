@@ -26,7 +26,7 @@ pub(crate) fn attendance(
         }
     }
     let pool_attendance = |(id, sites): (&PoolId, Vec<&Published>)| {
-        let attendance = divisor(rules, rules.pool(id)?, &sites);
+        let attendance = best_attendance(rules, rules.pool(id)?, &sites);
         Some((id.clone(), People::of_sum(attendance)))
     };
     sites.into_iter().filter_map(pool_attendance).collect()
@@ -34,7 +34,7 @@ pub(crate) fn attendance(
 
 /// The number by which most sites' figures were divided. If several numbers explain as many sites, it is
 /// the one nearest to the counted heads.
-fn divisor(rules: &Rules, pool: &Pool, sites: &[&Published]) -> u64 {
+fn best_attendance(rules: &Rules, pool: &Pool, sites: &[&Published]) -> u64 {
     let head_count = sites
         .iter()
         .fold(0, |sum: u64, site| sum.saturating_add(site.counted().get()));
@@ -47,8 +47,8 @@ fn divisor(rules: &Rules, pool: &Pool, sites: &[&Published]) -> u64 {
             head_count.saturating_sub(distance),
             head_count.saturating_add(distance),
         ] {
-            let explained = |site: &&&Published| explains(rules, pool, attendance, site);
-            let count = sites.iter().filter(explained).count();
+            let is_explained = |site: &&&Published| explains(rules, pool, attendance, site);
+            let count = sites.iter().filter(is_explained).count();
             if count > best.0 {
                 best = (count, attendance);
             }
@@ -63,6 +63,6 @@ fn explains(rules: &Rules, pool: &Pool, attendance: u64, site: &Published) -> bo
     let seats = rules.satellite_delegates(attendees).get();
     let numerator = [pool.worth.get(), attendees.get()];
     let worth = DelegateWorth::new(numerator, [attendance, seats]);
-    let exact = |worth: DelegateWorth, sde| worth.exactly(sde).is_some();
-    worth.is_some_and(|worth| site.cells.values().all(|cell| exact(worth, cell.sde)))
+    let is_exact = |worth: DelegateWorth, sde| worth.exactly(sde).is_some();
+    worth.is_some_and(|worth| site.cells.values().all(|cell| is_exact(worth, cell.sde)))
 }

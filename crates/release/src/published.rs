@@ -46,20 +46,20 @@ impl Published {
 }
 
 /// Reads `0.24`, `0` or `12.0693`. For any other text, returns what is wrong with it.
-pub(crate) fn four_decimals(text: &str) -> Result<RoundedSde, Wrong> {
-    let owned = || text.to_owned();
-    let plain = text::without_exponent(text);
-    RoundedSde::parse(plain.as_deref().unwrap_or(text)).ok_or_else(|| {
+pub(crate) fn parse_sde(text: &str) -> Result<RoundedSde, Wrong> {
+    let owned_text = || text.to_owned();
+    let expanded = text::without_exponent(text);
+    RoundedSde::parse(expanded.as_deref().unwrap_or(text)).ok_or_else(|| {
         let whole = text.split('.').next().unwrap_or_default();
-        let digits = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
+        let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
         if text.strip_prefix('-').and_then(RoundedSde::parse).is_some() {
-            Wrong::Negative(owned())
-        } else if has_exponent(text) && plain.is_none() {
-            Wrong::Exponent(owned())
-        } else if digits(whole) && whole.len() > 15 {
-            Wrong::TooLarge(owned())
+            Wrong::Negative(owned_text())
+        } else if has_exponent(text) && expanded.is_none() {
+            Wrong::Exponent(owned_text())
+        } else if is_digits(whole) && whole.len() > 15 {
+            Wrong::TooLarge(owned_text())
         } else {
-            Wrong::NotADecimal(owned())
+            Wrong::NotADecimal(owned_text())
         }
     })
 }
@@ -70,7 +70,7 @@ mod tests {
 
     #[test]
     fn decimals_have_four_places_and_anything_else_is_refused() {
-        let read = |text| four_decimals(text).map(|number| number.to_string());
+        let read = |text| parse_sde(text).map(|number| number.to_string());
         assert_eq!(read("0.24").as_deref(), Ok("0.2400"));
         assert_eq!(read("0").as_deref(), Ok("0.0000"));
         assert_eq!(read("4E-01").as_deref(), Ok("0.4000"));

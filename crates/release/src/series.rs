@@ -43,9 +43,9 @@ impl Series {
         let mut steps = Vec::with_capacity(snapshots.len());
         let mut before = CellsByUnit::new();
         for snapshot in snapshots {
-            let now = cells_after(&before, &snapshot);
-            steps.push(Step::between(&before, &now, snapshot));
-            before = now;
+            let after = cells_after(&before, &snapshot);
+            steps.push(Step::between(&before, &after, snapshot));
+            before = after;
         }
         Self { steps }
     }
@@ -53,10 +53,11 @@ impl Series {
     /// The series without the releases that have only counts, and the names of these releases.
     pub fn with_equivalents(self) -> (Self, Vec<String>) {
         let snapshots = self.steps.into_iter().map(|step| step.snapshot);
-        let published = |snapshot: &Snapshot| snapshot.equivalents == Equivalents::Published;
-        let (whole, counts): (Vec<Snapshot>, Vec<Snapshot>) = snapshots.partition(published);
-        let names = counts.into_iter().map(|snapshot| snapshot.name);
-        (Self::of(whole), names.collect())
+        let has_sdes = |snapshot: &Snapshot| snapshot.equivalents == Equivalents::Published;
+        let (with_sdes, without_sdes): (Vec<Snapshot>, Vec<Snapshot>) =
+            snapshots.partition(has_sdes);
+        let names = without_sdes.into_iter().map(|snapshot| snapshot.name);
+        (Self::of(with_sdes), names.collect())
     }
 
     /// Every unit with a cell that was changed after publication, the oldest first. In 2020 there was
@@ -84,14 +85,14 @@ fn cells_after(before: &CellsByUnit, snapshot: &Snapshot) -> CellsByUnit {
             Equivalents::Published => None,
             Equivalents::Absent => before.get(id),
         };
-        let cells_now = PublishedCells {
+        let cells = PublishedCells {
             cells: earlier.map_or_else(
                 || published.cells.clone(),
                 |earlier| with_equivalents(&published.cells, &earlier.cells),
             ),
             equivalents: earlier.map_or(snapshot.equivalents, |earlier| earlier.equivalents),
         };
-        (id.clone(), cells_now)
+        (id.clone(), cells)
     });
     units.collect()
 }
@@ -106,30 +107,30 @@ fn with_equivalents(counts: &PublishedRow, other: &PublishedRow) -> PublishedRow
 }
 
 /// The changed figures. Equivalents that are published for the first time are not a change.
-fn changed(before: &PublishedCells, now: &PublishedCells) -> Option<Finding> {
-    match (before.equivalents, now.equivalents) {
+fn changed(before: &PublishedCells, after: &PublishedCells) -> Option<Finding> {
+    match (before.equivalents, after.equivalents) {
         (Equivalents::Absent, Equivalents::Published) => {
-            changed_after_publication(&with_equivalents(&before.cells, &now.cells), &now.cells)
+            changed_after_publication(&with_equivalents(&before.cells, &after.cells), &after.cells)
         }
         (Equivalents::Published, _) | (Equivalents::Absent, Equivalents::Absent) => {
-            changed_after_publication(&before.cells, &now.cells)
+            changed_after_publication(&before.cells, &after.cells)
         }
     }
 }
 
 impl Step {
-    fn between(before: &CellsByUnit, now: &CellsByUnit, snapshot: Snapshot) -> Self {
+    fn between(before: &CellsByUnit, after: &CellsByUnit, snapshot: Snapshot) -> Self {
         let keys_only_in = |left: &CellsByUnit, right: &CellsByUnit| {
             let units = left.keys().filter(|id| !right.contains_key(*id));
             units.cloned().collect()
         };
-        let changed = now.iter().filter_map(|(unit, cells)| {
+        let changed = after.iter().filter_map(|(unit, cells)| {
             let finding = changed(before.get(unit)?, cells)?;
             Some((unit.clone(), finding))
         });
         Self {
-            added: keys_only_in(now, before),
-            gone: keys_only_in(before, now),
+            added: keys_only_in(after, before),
+            gone: keys_only_in(before, after),
             changed: changed.collect(),
             snapshot,
         }

@@ -40,7 +40,11 @@ impl Sheets {
             match snapshot.equivalents {
                 Equivalents::Published => sheets.add(rules, roster, unit, published),
                 Equivalents::Absent => {
-                    let sheet = worksheet(published, published.counted(), nearest(None, published));
+                    let sheet = worksheet(
+                        published,
+                        published.counted(),
+                        nearest_delegates(None, published),
+                    );
                     sheets.units.insert(id.clone(), sheet);
                 }
             }
@@ -52,10 +56,10 @@ impl Sheets {
         let report = match &unit.kind {
             Kind::Precinct { county, .. } => roster
                 .county(county)
-                .map(|county| precinct(county, published)),
+                .map(|county| infer_precinct(county, published)),
             Kind::Satellite { pool } => rules.pool(pool).map(|pool| {
                 let pool_attendance = self.pools.get(&pool.id).copied().unwrap_or_default();
-                site(rules, pool, pool_attendance, published)
+                infer_site(rules, pool, pool_attendance, published)
             }),
         };
         // This always succeeds: a roster has the counties of its precincts, and satellites were
@@ -64,7 +68,7 @@ impl Sheets {
         if let Some(finding) = report.finding {
             self.findings.insert(unit.id.clone(), finding);
         }
-        let sheet = worksheet(published, report.attendees, report.given);
+        let sheet = worksheet(published, report.attendees, report.delegates);
         self.units.insert(unit.id.clone(), sheet);
     }
 }
@@ -72,16 +76,16 @@ impl Sheets {
 /// The inferred report behind a unit's published figures.
 struct InferredReport {
     attendees: People,
-    given: Reported,
+    delegates: Reported,
     finding: Option<Finding>,
 }
 
-fn precinct(county: &County, published: &Published) -> InferredReport {
+fn infer_precinct(county: &County, published: &Published) -> InferredReport {
     let attendees = published.counted();
     match published_precinct(county, &published.cells) {
-        Ok(given) => InferredReport {
+        Ok(delegates) => InferredReport {
             attendees,
-            given,
+            delegates,
             finding: None,
         },
         Err(finding) => {
@@ -89,14 +93,14 @@ fn precinct(county: &County, published: &Published) -> InferredReport {
             let worth = DelegateWorth::new([state, 1], [convention, 1]);
             InferredReport {
                 attendees,
-                given: nearest(worth, published),
+                delegates: nearest_delegates(worth, published),
                 finding: Some(finding),
             }
         }
     }
 }
 
-fn site(
+fn infer_site(
     rules: &Rules,
     pool: &Pool,
     pool_attendance: People,
@@ -104,29 +108,31 @@ fn site(
 ) -> InferredReport {
     let site = published_site(rules, pool, pool_attendance, &[], &published.cells);
     let finding = site.finding();
-    let counted = published.counted();
-    let (attendees, given) = match site {
-        PublishedSite::AsCounted { given } | PublishedSite::Stale { given, .. } => (counted, given),
+    let head_count = published.counted();
+    let (attendees, delegates) = match site {
+        PublishedSite::AsCounted { given } | PublishedSite::Stale { given, .. } => {
+            (head_count, given)
+        }
         PublishedSite::OtherAttendance {
             given, attendees, ..
         } => (attendees, given),
         PublishedSite::NotMultiple => {
-            let seats = rules.satellite_delegates(counted).get();
-            let numerator = [pool.worth.get(), counted.get()];
+            let seats = rules.satellite_delegates(head_count).get();
+            let numerator = [pool.worth.get(), head_count.get()];
             let worth = DelegateWorth::new(numerator, [pool_attendance.get(), seats]);
-            (counted, nearest(worth, published))
+            (head_count, nearest_delegates(worth, published))
         }
     };
     InferredReport {
         // An attendance in the file takes precedence over an inferred one.
         attendees: published.attendees.unwrap_or(attendees),
-        given,
+        delegates,
         finding,
     }
 }
 
 /// The nearest whole numbers of delegates, if no whole number has the published equivalents.
-fn nearest(worth: Option<DelegateWorth>, published: &Published) -> Reported {
+fn nearest_delegates(worth: Option<DelegateWorth>, published: &Published) -> Reported {
     let count = |sde| worth.and_then(|worth| worth.nearest(sde));
     let cells = published.cells.iter();
     cells

@@ -9,9 +9,9 @@ use caucus::{
 use spreadsheet::{Row, SkippedLines, Table, TableError, Wrong};
 
 use crate::places::{Places, UnitLabel};
-use crate::published::{Published, four_decimals};
+use crate::published::{Published, parse_sde};
 
-const COLUMNS: [&str; 6] = [
+const REQUIRED_COLUMNS: [&str; 6] = [
     "precinct_id",
     "county",
     "code",
@@ -21,7 +21,7 @@ const COLUMNS: [&str; 6] = [
 ];
 
 /// The column that may be missing in a release.
-const SDE: &str = "sde";
+const SDE_COLUMN: &str = "sde";
 
 /// Whether a release has state delegate equivalents. The one of 10 February 2020 has only counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -49,8 +49,8 @@ impl Snapshot {
     /// Reads a snapshot. Every unit in it must be in `places` and must have every group of `rules`
     /// exactly once.
     pub fn read(path: &Path, places: &Places, rules: &Rules) -> Result<Self, TableError> {
-        let table = Table::read(path, &COLUMNS)?.with_decimals_in(SDE);
-        let equivalents = if table.lacks(SDE) {
+        let table = Table::read(path, &REQUIRED_COLUMNS)?.with_decimals_in(SDE_COLUMN);
+        let equivalents = if table.lacks(SDE_COLUMN) {
             Equivalents::Absent
         } else {
             Equivalents::Published
@@ -61,7 +61,7 @@ impl Snapshot {
             let attendees = attendees(row)?;
             let cell = cell(row, attendees, equivalents)?;
             let group = group(row, rules)?;
-            let (published, last) = units.entry(label.unit.clone()).or_insert_with(|| {
+            let (published, last_row) = units.entry(label.unit.clone()).or_insert_with(|| {
                 let published = Published {
                     precinct_id: precinct_id.clone(),
                     batch: label.batch.clone(),
@@ -71,7 +71,7 @@ impl Snapshot {
                 (published, row)
             });
             if published.attendees != attendees {
-                return Err(row.wrong("attendees", other_attendance(attendees, published)));
+                return Err(row.wrong("attendees", attendance_mismatch(attendees, published)));
             }
             if published.cells.insert(group, cell).is_some() {
                 let text = row.text("candidate").to_owned();
@@ -86,13 +86,13 @@ impl Snapshot {
                     return Err(row.wrong(field, Wrong::TooLarge(total.to_string())));
                 }
             }
-            *last = row;
+            *last_row = row;
         }
-        for (published, last) in units.values() {
+        for (published, last_row) in units.values() {
             let has = |group: &&caucus::Group| published.cells.contains_key(&group.id);
             if let Some(missing) = rules.groups().iter().find(|group| !has(group)) {
                 let wrong = Wrong::GroupMissing(missing.id.clone());
-                return Err(last.wrong("candidate", wrong));
+                return Err(last_row.wrong("candidate", wrong));
             }
         }
         let units = units.into_iter();
@@ -123,7 +123,7 @@ fn find_unit<'a>(
     let (listed_id, label) = places.find_label(id).ok_or_else(unknown)?;
     for (field, listed) in [("county", &label.county), ("code", &label.code)] {
         let here = row.text(field);
-        if !is_same(here, listed) {
+        if !matches_listed(here, listed) {
             let wrong = Wrong::OtherUnit {
                 here: here.to_owned(),
                 listed: listed.clone(),
@@ -136,10 +136,11 @@ fn find_unit<'a>(
 
 /// Whether a field matches the listed one. Spreadsheets remove the leading zeros of a code such as
 /// `02`. This is accepted, because the id already identifies the unit.
-fn is_same(actual: &str, listed: &str) -> bool {
-    let number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    let plain = |text: &str| text.trim_start_matches('0').to_owned();
-    actual == listed || number(actual) && number(listed) && plain(actual) == plain(listed)
+fn matches_listed(actual: &str, listed: &str) -> bool {
+    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    let without_zeros = |text: &str| text.trim_start_matches('0').to_owned();
+    actual == listed
+        || is_number(actual) && is_number(listed) && without_zeros(actual) == without_zeros(listed)
 }
 
 /// Finds a candidate's group, by the group's id in upper or lower case, or by its name in the rules.
@@ -180,14 +181,14 @@ fn cell(
         last: people("final_alignment")?,
         sde: match equivalents {
             Equivalents::Published => {
-                four_decimals(&row.decimal(SDE)).map_err(|wrong| row.wrong(SDE, wrong))?
+                parse_sde(&row.decimal(SDE_COLUMN)).map_err(|wrong| row.wrong(SDE_COLUMN, wrong))?
             }
             Equivalents::Absent => RoundedSde::default(),
         },
     })
 }
 
-fn other_attendance(here: Option<People>, before: &Published) -> Wrong {
+fn attendance_mismatch(here: Option<People>, before: &Published) -> Wrong {
     let to_text = |attendees: Option<People>| {
         attendees.map_or_else(String::new, |attendees| attendees.to_string())
     };

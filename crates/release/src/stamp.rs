@@ -2,7 +2,7 @@
 
 use jiff::civil::DateTime;
 
-const FEBRUARY: DateTime = DateTime::constant(2020, 2, 1, 0, 0, 0, 0);
+const FEBRUARY_2020: DateTime = DateTime::constant(2020, 2, 1, 0, 0, 0, 0);
 
 /// The time at which a batch was published, such as `2020-02-06T01:00:19.232032`.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
@@ -16,8 +16,8 @@ impl Stamp {
     /// Parses a time in February 2020. All releases are from that month.
     pub fn parse(text: &str) -> Option<Self> {
         let time = DateTime::strptime("%Y-%m-%dT%H:%M:%S%.f", text).ok()?;
-        let elapsed = time.duration_since(FEBRUARY).as_millis();
-        (time.first_of_month().date() == FEBRUARY.date()).then_some(Self {
+        let elapsed = time.duration_since(FEBRUARY_2020).as_millis();
+        (time.first_of_month().date() == FEBRUARY_2020.date()).then_some(Self {
             text: text.to_owned(),
             ms: elapsed.try_into().ok()?,
         })

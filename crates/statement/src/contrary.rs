@@ -9,36 +9,38 @@ use pdf::statement::{Block, Column};
 use receipt::Leaf;
 use receipt::leaf::{Decision, LeafKind};
 
-use crate::source::{Part, Source, capitalised, ending_with_reason};
+use crate::source::{Contest, Source, capitalised, ending_with_reason};
 
 /// How many cells of a record are printed.
 const MAX_CELLS: usize = 8;
 
 #[derive(Debug)]
-pub(crate) struct Contrary {
+pub(crate) struct ContraryRecords {
     /// Each with the places of the contests whose outcome it alone would change.
     records: Vec<(ContraryRecord, BTreeSet<usize>)>,
     /// The contests whose outcome the unsettled records would change, alone or together.
-    by_unsettled: BTreeSet<usize>,
+    unsettled_impact: BTreeSet<usize>,
     /// The same for all records.
-    by_all: BTreeSet<usize>,
+    total_impact: BTreeSet<usize>,
 }
 
-impl Contrary {
+impl ContraryRecords {
     pub(crate) fn read(source: &Source<'_>) -> Result<Self, Fault> {
-        let all = source.view.contrary_records()?;
-        let mut by_unsettled = changed_by(source, all.iter().filter(|it| it.settled_by.is_none()))?;
-        let (mut by_all, mut records) = (changed_by(source, all.iter())?, Vec::new());
-        for record in all {
-            let changed = changed_by(source, std::iter::once(&record))?;
-            by_unsettled.extend(changed.iter().filter(|_| record.settled_by.is_none()));
-            by_all.extend(&changed);
+        let contrary = source.view.contrary_records()?;
+        let mut unsettled_impact =
+            changed_contests(source, contrary.iter().filter(|it| it.settled_by.is_none()))?;
+        let (mut total_impact, mut records) =
+            (changed_contests(source, contrary.iter())?, Vec::new());
+        for record in contrary {
+            let changed = changed_contests(source, std::iter::once(&record))?;
+            unsettled_impact.extend(changed.iter().filter(|_| record.settled_by.is_none()));
+            total_impact.extend(&changed);
             records.push((record, changed));
         }
         Ok(Self {
             records,
-            by_unsettled,
-            by_all,
+            unsettled_impact,
+            total_impact,
         })
     }
 
@@ -51,7 +53,7 @@ impl Contrary {
         if self.records.is_empty() {
             return "No signed record differs from the figures that count.".to_owned();
         }
-        let all = counted_as(
+        let count_text = counted_as(
             with_commas(&self.records.len()),
             "signed record differs",
             "signed records differ",
@@ -68,19 +70,22 @@ impl Contrary {
                 counted_as(with_commas(&count), "is", "are")
             ),
         };
-        let consequence = match (self.by_unsettled.is_empty(), self.by_all.is_empty()) {
+        let consequence = match (
+            self.unsettled_impact.is_empty(),
+            self.total_impact.is_empty(),
+        ) {
             (false, _) => format!(
                 "If the unsettled figures are right, {} is different",
-                outcomes(source, &self.by_unsettled)
+                outcome_phrase(source, &self.unsettled_impact)
             ),
             (true, false) => format!(
                 "Figures that were corrected or overruled would have changed {}",
-                outcomes(source, &self.by_all)
+                outcome_phrase(source, &self.total_impact)
             ),
             (true, true) => "No outcome above would change if those figures were right".to_owned(),
         };
         format!(
-            "{all} from the figures that count. {state}. {consequence}. See the list after the totals."
+            "{count_text} from the figures that count. {state}. {consequence}. See the list after the totals."
         )
     }
 
@@ -94,7 +99,7 @@ impl Contrary {
             if !changed.is_empty() {
                 settled = format!(
                     "{settled}\nIts figures would change {}.",
-                    outcomes(source, changed)
+                    outcome_phrase(source, changed)
                 );
             }
             let kind = format!(
@@ -129,7 +134,7 @@ impl Contrary {
 }
 
 /// The places of the contests whose outcome changes if these records are right. Of one precinct's records the newest is taken.
-fn changed_by<'r>(
+fn changed_contests<'r>(
     source: &Source<'_>,
     records: impl Iterator<Item = &'r ContraryRecord>,
 ) -> Result<BTreeSet<usize>, Fault> {
@@ -139,23 +144,24 @@ fn changed_by<'r>(
         .map(|it| (it, it.if_right(&source.night.rules)))
         .collect();
     let mut changed = BTreeSet::new();
-    for (index, part) in source.parts.iter().enumerate() {
-        let (mut scenario, mut has_changed) = (part.scenario.clone(), false);
+    for (index, contest) in source.contests.iter().enumerate() {
+        let (mut scenario, mut has_changed) = (contest.scenario.clone(), false);
         for (record, sheet) in &sheets {
             has_changed |= scenario.exchange(&record.unit, record.counted.as_ref(), Some(sheet))?;
         }
-        changed
-            .extend((has_changed && scenario.winners() != part.ranking.winners()).then_some(index));
+        changed.extend(
+            (has_changed && scenario.winners() != contest.ranking.winners()).then_some(index),
+        );
     }
     Ok(changed)
 }
 
-fn outcomes(source: &Source<'_>, indices: &BTreeSet<usize>) -> String {
-    let parts: Vec<&Part<'_>> = indices
+fn outcome_phrase(source: &Source<'_>, indices: &BTreeSet<usize>) -> String {
+    let contests: Vec<&Contest<'_>> = indices
         .iter()
-        .filter_map(|it| source.parts.get(*it))
+        .filter_map(|it| source.contests.get(*it))
         .collect();
-    source.outcomes(&parts)
+    source.outcome_phrase(&contests)
 }
 
 /// The differing cells, in the order of the paper.
@@ -163,9 +169,12 @@ fn cells(rules: &Rules, record: &ContraryRecord) -> String {
     let stated: BTreeMap<&Cell, u64> = record.cells.iter().map(|(cell, it)| (cell, *it)).collect();
     let lines = rules.of_unit(&record.unit).cells().filter_map(|cell| {
         let claimed = with_commas(stated.get(&cell)?);
-        let counts = record.counted.as_ref().and_then(|it| it.get(&cell));
-        let counts = counts.map_or_else(|| "none".to_owned(), with_commas);
-        Some(format!("{}: {claimed} ({counts})", cell_name(rules, &cell)))
+        let counted_number = record.counted.as_ref().and_then(|it| it.get(&cell));
+        let counted_number = counted_number.map_or_else(|| "none".to_owned(), with_commas);
+        Some(format!(
+            "{}: {claimed} ({counted_number})",
+            cell_name(rules, &cell)
+        ))
     });
     let mut lines: Vec<String> = lines.take(MAX_CELLS).collect();
     let more = record.cells.len().saturating_sub(MAX_CELLS);

@@ -9,7 +9,7 @@ use pdf::Paper;
 use pdf::statement::{Block, Statement};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 
-use crate::contrary::Contrary;
+use crate::contrary::ContraryRecords;
 use crate::extent::Extent;
 use crate::history::History;
 use crate::source::Source;
@@ -28,7 +28,7 @@ pub struct Document<'v> {
     /// The newest recovery of the log. One after the certification may have lost a later one.
     recovery: Option<Recovery>,
     /// The outcomes at the end of the log, if a correction has overtaken the certification.
-    corrected: Option<&'v [Announcement]>,
+    new_outcomes: Option<&'v [Announcement]>,
 }
 
 impl<'v> Document<'v> {
@@ -58,7 +58,7 @@ impl<'v> Document<'v> {
             canvass,
             lists_precincts: false,
             recovery: extent.recovery,
-            corrected: is_overtaken.then_some(&extent.outcomes),
+            new_outcomes: is_overtaken.then_some(&extent.outcomes),
         }))
     }
 
@@ -73,7 +73,7 @@ impl<'v> Document<'v> {
             // The note has the time of its first signature.
             Some(it) => format!("Certified as of {}.", in_words(it.signed, zone)),
         }];
-        lines.extend(self.corrected.map(|outcomes| {
+        lines.extend(self.new_outcomes.map(|outcomes| {
             let consequence = match outcomes.iter().filter(|it| !it.correction().is_empty()).count() {
                 0 => "The corrections change no outcome".to_owned(),
                 count => format!("The corrections change {}", caucus::counted(count, "outcome")),
@@ -93,17 +93,20 @@ impl<'v> Document<'v> {
     /// The sections in their order. The last one names `paper` in the command that makes the file again.
     pub fn statement(&self, paper: Paper) -> Result<Statement, Fault> {
         let (source, night) = (&self.source, &self.source.night);
-        let (contrary, history) = (Contrary::read(source)?, History::read(source)?);
-        let opened = source.day(self.manifest.opens);
+        let (contrary, history) = (ContraryRecords::read(source)?, History::read(source)?);
+        let opening_day = source.day(self.manifest.opens);
         let mut blocks = vec![
             Block::Title(format!("Statement of the result\n{}", night.rules.title())),
-            Block::Paragraph(format!("Reporting opened on {opened}. {}", self.status())),
+            Block::Paragraph(format!(
+                "Reporting opened on {opening_day}. {}",
+                self.status()
+            )),
         ];
         blocks.extend(first_page::outcomes(
             source,
-            self.corrected.unwrap_or_default(),
+            self.new_outcomes.unwrap_or_default(),
         ));
-        blocks.extend(first_page::basis(
+        blocks.extend(first_page::evidence(
             source,
             &self.canvass,
             &contrary,
@@ -114,9 +117,9 @@ impl<'v> Document<'v> {
         blocks.push(Block::PageBreak);
         blocks.extend(
             source
-                .parts
+                .contests
                 .iter()
-                .flat_map(|part| totals::overall(source, part)),
+                .flat_map(|contest| totals::overall(source, contest)),
         );
         blocks.extend(totals::by_area(
             source,
@@ -124,16 +127,16 @@ impl<'v> Document<'v> {
             &contrary.units(),
         ));
         blocks.extend(contrary.table(source)?);
-        blocks.extend(first_page::unchecked(source, &self.canvass)?);
+        blocks.extend(first_page::unchecked_precincts(source, &self.canvass)?);
         blocks.extend(history.tables());
-        blocks.extend(self.method(paper));
-        let marks = [
+        blocks.extend(self.how_to_check(paper));
+        let labels = [
             (self.manifest.kind == ElectionKind::Rehearsal).then_some("REHEARSAL"),
             code.is_none().then_some("DRAFT"),
-            self.corrected.map(|_| "CORRECTED SINCE"),
+            self.new_outcomes.map(|_| "CORRECTED SINCE"),
         ];
         Ok(Statement {
-            banner: marks.into_iter().flatten().collect::<Vec<_>>().join(", "),
+            banner: labels.into_iter().flatten().collect::<Vec<_>>().join(", "),
             footer: code.map_or_else(
                 || format!("Election {}.", self.fingerprint),
                 |code| format!("Certification {code}."),
@@ -149,14 +152,14 @@ impl<'v> Document<'v> {
             .night
             .certification
             .filter(|it| !it.is_corrected);
-        let signed = certification
+        let change = certification
             .map(|it| self.source.view.changes(it.by, 1))
             .transpose()?;
-        let Some(signed) = signed.unwrap_or_default().pop() else {
+        let Some(change) = change.unwrap_or_default().pop() else {
             return Ok(None);
         };
-        let code = ShortCode::of_leaf(&signed.leaf.hash).to_string();
-        let signers = signed.signers.iter();
+        let code = ShortCode::of_leaf(&change.leaf.hash).to_string();
+        let signers = change.signers.iter();
         let signers = signers.map(|key| {
             format!(
                 "Name, date and signature of the publisher\nwith the key {}",
@@ -168,7 +171,7 @@ impl<'v> Document<'v> {
             Block::Note(format!(
                 "The signatures that count are in entry {} of the log. To check that this statement is genuine and still \
                  current, type {code} at /check on the party's results site, or scan the code there.",
-                signed.leaf.index
+                change.leaf.index
             )),
             Block::Signatures {
                 code: code.clone(),
@@ -178,7 +181,7 @@ impl<'v> Document<'v> {
         Ok(Some((code, blocks)))
     }
 
-    fn method(&self, paper: Paper) -> [Block; 2] {
+    fn how_to_check(&self, paper: Paper) -> [Block; 2] {
         let log = self.source.night.log;
         let text = format!(
             "Election {}, fingerprint {fingerprint}. Tally {} made this file from the first {} entries of the log. Their root hash is\n{}\n\

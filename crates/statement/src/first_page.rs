@@ -8,19 +8,19 @@ use export::{Announcement, Shown, Summary};
 use ledger::{Fault, PaperState};
 use pdf::statement::{Block, Fact};
 
-use crate::contrary::Contrary;
+use crate::contrary::ContraryRecords;
 use crate::history::History;
-use crate::source::{Part, Source};
+use crate::source::{Contest, Source};
 
-/// `later` are the outcomes after a correction.
-pub(crate) fn outcomes(source: &Source<'_>, later: &[Announcement]) -> [Block; 2] {
-    let facts = source.parts.iter().map(|part| {
-        let (announcement, winners) = (&part.announcement, part.ranking.winners());
-        let later = later.iter().find(|it| it.contest == announcement.contest);
-        let correction = later
+/// `corrected` are the outcomes after a correction.
+pub(crate) fn outcomes(source: &Source<'_>, corrected: &[Announcement]) -> [Block; 2] {
+    let facts = source.contests.iter().map(|contest| {
+        let (announcement, winners) = (&contest.announcement, contest.ranking.winners());
+        let update = corrected.iter().find(|it| it.contest == announcement.contest);
+        let correction = update
             .map(Announcement::correction)
             .filter(|it| !it.is_empty());
-        let mark = if correction.is_some() {
+        let prefix = if correction.is_some() {
             "OUT OF DATE: "
         } else {
             ""
@@ -29,20 +29,20 @@ pub(crate) fn outcomes(source: &Source<'_>, later: &[Announcement]) -> [Block; 2
         let is_unresolved = winners.write_ins_could_win
             || !winners.tied.is_empty()
             || !winners.withdrawn.is_empty();
-        let blank = if is_unresolved && announcement.is_certified && part.ranking.elects() {
+        let blank = if is_unresolved && announcement.is_certified && contest.ranking.elects() {
             "For the publishers to fill in by hand: who is elected, and how that was settled"
-        } else if announcement.is_certified && part.ranking.delegates().is_some() && !part.ranking.is_settled() {
+        } else if announcement.is_certified && contest.ranking.delegates().is_some() && !contest.ranking.is_settled() {
             "For the publishers to fill in by hand: who gets the other delegates, and how that was settled"
         } else {
             ""
         };
         Fact {
-            label: part.name.clone(),
-            note: match part.summary.rules().delegation() {
+            label: contest.name.clone(),
+            note: match contest.summary.rules().delegation() {
                 Some(it) => counted(it.total(), "national delegate"),
-                None => part.summary.rules().method_in_words().join("; "),
+                None => contest.summary.rules().method_in_words().join("; "),
             },
-            title: format!("{mark}{}", announcement.title()),
+            title: format!("{prefix}{}", announcement.title()),
             text: (announcement.details() + &correction.unwrap_or_default())
                 .trim()
                 .to_owned(),
@@ -55,18 +55,18 @@ pub(crate) fn outcomes(source: &Source<'_>, later: &[Announcement]) -> [Block; 2
     ]
 }
 
-pub(crate) fn basis(
+pub(crate) fn evidence(
     source: &Source<'_>,
     canvass: &Canvass,
-    contrary: &Contrary,
+    contrary: &ContraryRecords,
     history: &History,
 ) -> Result<[Block; 2], Fault> {
     let facts = [
-        ("Precincts", precincts(source)?),
-        ("Signed paper", paper(source, canvass)),
+        ("Precincts", precincts_text(source)?),
+        ("Signed paper", paper_text(source, canvass)),
         ("Other figures", contrary.summary(source)),
-        ("Earlier statements", history.earlier.clone()),
-        ("Stolen keys", history.stolen_keys()),
+        ("Earlier statements", history.predecessor_text.clone()),
+        ("Stolen keys", history.stolen_keys_text()),
     ];
     let facts = facts.into_iter().filter(|(_, text)| !text.is_empty());
     let facts = facts.map(|(label, text)| Fact {
@@ -80,13 +80,13 @@ pub(crate) fn basis(
     ])
 }
 
-fn precincts(source: &Source<'_>) -> Result<String, Fault> {
+fn precincts_text(source: &Source<'_>) -> Result<String, Fault> {
     let progress =
         |shown| Ok::<_, Fault>(Summary::read(source.view, shown)?.map(|it| it.progress()));
     let (all, public) = progress(Shown::Everything)?
         .zip(progress(Shown::Released)?)
         .unwrap_or_default();
-    let [included, units, confirmed, once, review] = [
+    let [included, units, confirmed, reported_once, under_review] = [
         all.included(),
         all.units,
         all.confirmed,
@@ -100,7 +100,7 @@ fn precincts(source: &Source<'_>) -> Result<String, Fault> {
         )
     } else {
         format!(
-            "{included} of {units} precincts have reported: {confirmed} confirmed, {once} reported once, {review} under review"
+            "{included} of {units} precincts have reported: {confirmed} confirmed, {reported_once} reported once, {under_review} under review"
         )
     }];
     let nonzero = |count: u64| (count > 0).then(|| with_commas(&count));
@@ -114,7 +114,7 @@ fn precincts(source: &Source<'_>) -> Result<String, Fault> {
     Ok(caucus::with_full_stops(sentences))
 }
 
-fn paper(source: &Source<'_>, canvass: &Canvass) -> String {
+fn paper_text(source: &Source<'_>, canvass: &Canvass) -> String {
     let PaperCounts {
         units,
         checked,
@@ -137,8 +137,8 @@ fn paper(source: &Source<'_>, canvass: &Canvass) -> String {
         )
     }));
     if checked < units {
-        let is_open = |part: &&Part<'_>| {
-            let id = part.announcement.contest;
+        let is_open = |contest: &&Contest<'_>| {
+            let id = contest.announcement.contest;
             let contest = canvass
                 .contests
                 .iter()
@@ -148,14 +148,14 @@ fn paper(source: &Source<'_>, canvass: &Canvass) -> String {
             counts.checked < counts.units && !lead.decided
         };
         let consequence = match source
-            .parts
+            .contests
             .iter()
             .filter(is_open)
             .collect::<Vec<_>>()
             .as_slice()
         {
             [] => "cannot change an outcome".to_owned(),
-            open => format!("could change {}", source.outcomes(open)),
+            open_contests => format!("could change {}", source.outcome_phrase(open_contests)),
         };
         let unchecked_count = counted_as(
             with_commas(&units.saturating_sub(checked)),
@@ -171,7 +171,10 @@ fn paper(source: &Source<'_>, canvass: &Canvass) -> String {
 
 /// The precincts that have not reported, are under review or disputed, or lack agreeing paper although others have it. Paper that
 /// differs is among the contrary records.
-pub(crate) fn unchecked(source: &Source<'_>, canvass: &Canvass) -> Result<Vec<Block>, Fault> {
+pub(crate) fn unchecked_precincts(
+    source: &Source<'_>,
+    canvass: &Canvass,
+) -> Result<Vec<Block>, Fault> {
     let papers: BTreeMap<&str, PaperState> = canvass
         .units
         .iter()

@@ -9,7 +9,7 @@ use pdf::statement::{Block, Column};
 use receipt::leaf::{Amendment, Earlier};
 use receipt::{Leaf, ShortCode};
 
-use crate::source::{Part, Source, capitalised, ending_with_reason};
+use crate::source::{Contest, Source, capitalised, ending_with_reason};
 
 #[derive(Debug, Default)]
 pub(crate) struct History {
@@ -17,13 +17,13 @@ pub(crate) struct History {
     after_close: Vec<Vec<String>>,
     before_close: Vec<Vec<String>>,
     /// The sentences about the newest earlier certification. Empty if there is none.
-    pub(crate) earlier: String,
+    pub(crate) predecessor_text: String,
     stolen_keys: u64,
 }
 
 /// One contest while its leaves are taken back.
 struct ContestRewind<'p> {
-    part: &'p Part<'p>,
+    contest: &'p Contest<'p>,
     scenario: Scenario,
     winners: Winners,
 }
@@ -32,18 +32,18 @@ impl History {
     /// Walks from the newest leaf to the oldest.
     pub(crate) fn read(source: &Source<'_>) -> Result<Self, Fault> {
         let (view, mut history) = (source.view, Self::default());
-        let (closed, own_leaf) = (view.closed()?, source.night.certification.map(|it| it.by));
-        let rewinds = source.parts.iter().map(|part| ContestRewind {
-            part,
-            scenario: part.scenario.clone(),
-            winners: part.ranking.winners(),
+        let (closed, certification) = (view.closed()?, source.night.certification.map(|it| it.by));
+        let rewinds = source.contests.iter().map(|contest| ContestRewind {
+            contest,
+            scenario: contest.scenario.clone(),
+            winners: contest.ranking.winners(),
         });
         let mut rewinds: Vec<ContestRewind<'_>> = rewinds.collect();
         for index in (0..source.night.log.size.get()).rev().map(LeafIndex::new) {
             let leaf = source.leaf(index)?;
             let mut events = history.describe_act(source, index, &leaf)?;
             let is_after_close = closed.is_some_and(|it| index >= it);
-            if is_after_close && Some(index) != own_leaf {
+            if is_after_close && Some(index) != certification {
                 events.extend(history.describe_close(source, index, &leaf, &rewinds)?);
                 events.extend(undo_and_describe(source, index, &leaf, &mut rewinds)?);
             }
@@ -54,7 +54,7 @@ impl History {
                     &mut history.before_close
                 };
                 rows.push(vec![
-                    source.moment(header.time),
+                    source.date_and_time(header.time),
                     index.to_string(),
                     events.join(" "),
                 ]);
@@ -63,7 +63,7 @@ impl History {
         Ok(history)
     }
 
-    pub(crate) fn stolen_keys(&self) -> String {
+    pub(crate) fn stolen_keys_text(&self) -> String {
         match self.stolen_keys {
             0 => String::new(),
             count => format!(
@@ -103,7 +103,7 @@ impl History {
         index: LeafIndex,
         leaf: &Leaf,
     ) -> Result<Vec<String>, Fault> {
-        let what = if let Leaf::Amend(_) = leaf {
+        let event = if let Leaf::Amend(_) = leaf {
             let amendments = source.view.amendments()?.into_iter();
             let edits = amendments
                 .filter(|it| it.leaf.index == index)
@@ -126,7 +126,7 @@ impl History {
         } else {
             return Ok(Vec::new());
         };
-        Ok(vec![capitalised(&what) + &ending_with_reason(leaf)])
+        Ok(vec![capitalised(&event) + &ending_with_reason(leaf)])
     }
 
     /// The words for the first close, or for an earlier certification. `rewinds` has the outcomes at that leaf.
@@ -144,20 +144,23 @@ impl History {
             return Ok((view.closed()? == Some(index)).then(|| "The night was closed.".to_owned()));
         }
         let code = ShortCode::of_leaf(&merkle::leaf_hash(&view.leaf(index)?.unwrap_or_default()));
-        if self.earlier.is_empty() {
-            let which = format!("{} (code {code})", source.day(close.header.time));
+        if self.predecessor_text.is_empty() {
+            let date_and_code = format!("{} (code {code})", source.day(close.header.time));
             let changed = rewinds
                 .iter()
-                .filter(|it| it.winners != it.part.ranking.winners());
-            let consequence = match changed.map(|it| it.part).collect::<Vec<_>>().as_slice() {
+                .filter(|it| it.winners != it.contest.ranking.winners());
+            let consequence = match changed.map(|it| it.contest).collect::<Vec<_>>().as_slice() {
                 [] => "No outcome has changed".to_owned(),
-                parts => capitalised(&format!("{} has changed since", source.outcomes(parts))),
+                contests => capitalised(&format!(
+                    "{} has changed since",
+                    source.outcome_phrase(contests)
+                )),
             };
-            self.earlier = match view.revoked_certification()? {
+            self.predecessor_text = match view.revoked_certification()? {
                 Some(_) => format!(
-                    "The certification of {which} has ended, because one of its keys was revoked as stolen. {consequence}."
+                    "The certification of {date_and_code} has ended, because one of its keys was revoked as stolen. {consequence}."
                 ),
-                None => format!("This statement replaces that of {which}. {consequence}."),
+                None => format!("This statement replaces that of {date_and_code}. {consequence}."),
             };
         }
         Ok(Some(format!(
@@ -174,12 +177,12 @@ fn undo_and_describe(
     rewinds: &mut [ContestRewind<'_>],
 ) -> Result<Vec<String>, Fault> {
     let (mut units, mut changed) = (BTreeMap::<UnitId, Unit>::new(), Vec::new());
-    for contest in rewinds {
-        let undone = contest.part.view.undo(&mut contest.scenario, index)?;
+    for rewind in rewinds {
+        let undone = rewind.contest.view.undo(&mut rewind.scenario, index)?;
         if !undone.is_empty() || matches!(leaf, Leaf::Roster(_)) {
-            let before = contest.scenario.winners();
-            changed.extend((before != contest.winners).then_some(contest.part));
-            contest.winners = before;
+            let old_winners = rewind.scenario.winners();
+            changed.extend((old_winners != rewind.winners).then_some(rewind.contest));
+            rewind.winners = old_winners;
         }
         units.extend(undone.into_iter().map(|it| (it.id.clone(), it)));
     }
@@ -189,7 +192,7 @@ fn undo_and_describe(
         .filter_map(|it| Some(describe_change(it, &source.unit_name(units.get(&it.unit)?))));
     let mut sentences: Vec<String> = sentences.collect();
     if !changed.is_empty() {
-        sentences.push(format!("This changed {}.", source.outcomes(&changed)));
+        sentences.push(format!("This changed {}.", source.outcome_phrase(&changed)));
     } else if !sentences.is_empty() {
         sentences.push("No outcome changed.".to_owned());
     }
@@ -197,19 +200,19 @@ fn undo_and_describe(
 }
 
 fn describe_change(change: &UnitChange, unit_name: &str) -> String {
-    let has = |event| change.deeds.contains(&event);
-    if has(UnitEvent::Voided) {
+    let has_event = |event| change.deeds.contains(&event);
+    if has_event(UnitEvent::Voided) {
         format!("The report of {unit_name} was voided.")
-    } else if has(UnitEvent::Recounted) {
+    } else if has_event(UnitEvent::Recounted) {
         format!("{unit_name} was recounted.")
-    } else if has(UnitEvent::Recanvassed) || has(UnitEvent::Taken) {
-        let which = change.before.head.map_or("first", |_| "other");
-        format!("Reviewers gave {unit_name} {which} figures.")
-    } else if has(UnitEvent::Corrected) {
+    } else if has_event(UnitEvent::Recanvassed) || has_event(UnitEvent::Taken) {
+        let adjective = change.before.head.map_or("first", |_| "other");
+        format!("Reviewers gave {unit_name} {adjective} figures.")
+    } else if has_event(UnitEvent::Corrected) {
         format!("{unit_name} corrected its report.")
-    } else if has(UnitEvent::Reported) {
+    } else if has_event(UnitEvent::Reported) {
         format!("{unit_name} reported.")
-    } else if has(UnitEvent::Accepted) {
+    } else if has_event(UnitEvent::Accepted) {
         format!("Reviewers accepted the figures of {unit_name}.")
     } else {
         format!("The figures of {unit_name} are in doubt again.")

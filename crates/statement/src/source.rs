@@ -18,14 +18,14 @@ pub(crate) struct Source<'v> {
     /// The whole election. Its sums mix all contests.
     pub(crate) night: Night,
     /// One for each contest, or one in all if the election has none.
-    pub(crate) parts: Vec<Part<'v>>,
+    pub(crate) contests: Vec<Contest<'v>>,
     /// Whether the precincts lie in more than one county or pool.
-    pub(crate) has_areas: bool,
+    pub(crate) is_multi_area: bool,
 }
 
 /// One count, with all reports.
 #[derive(Debug)]
-pub(crate) struct Part<'v> {
+pub(crate) struct Contest<'v> {
     pub(crate) view: View<'v, Memory>,
     pub(crate) name: String,
     pub(crate) summary: Summary,
@@ -43,7 +43,7 @@ impl<'v> Source<'v> {
         let Some(night) = Night::read(view, Shown::Everything, true)? else {
             return Ok(None);
         };
-        let mut parts = Vec::new();
+        let mut contests = Vec::new();
         for summary in Summary::of_contests(view, Shown::Everything)? {
             let (rules, contest) = (summary.rules(), summary.rules().contest());
             let view = view.of_contest(contest.map(|it| it.id));
@@ -56,7 +56,7 @@ impl<'v> Source<'v> {
                 let name = contest
                     .map_or_else(|| rules.title(), |it| &it.name)
                     .to_owned();
-                parts.push(Part {
+                contests.push(Contest {
                     view,
                     name,
                     summary,
@@ -67,13 +67,13 @@ impl<'v> Source<'v> {
             }
         }
         let areas: Vec<&str> = night.roster.precincts().map(|it| it.kind.area()).collect();
-        let has_areas = areas.iter().any(|it| Some(it) != areas.first());
+        let is_multi_area = areas.iter().any(|it| Some(it) != areas.first());
         Ok(Some(Self {
             view,
             zone,
             night,
-            parts,
-            has_areas,
+            contests,
+            is_multi_area,
         }))
     }
 
@@ -89,15 +89,15 @@ impl<'v> Source<'v> {
     /// A precinct's name, after that of its county if there are several.
     pub(crate) fn unit_name(&self, unit: &Unit) -> String {
         match area_name(&self.night.roster, &self.night.rules, unit) {
-            area if self.has_areas => format!("{area}: {}", unit.name),
+            area if self.is_multi_area => format!("{area}: {}", unit.name),
             _ => unit.name.clone(),
         }
     }
 
     /// `the outcome of A and B`. Without contests, or if they are many, it has no names.
-    pub(crate) fn outcomes(&self, parts: &[&Part<'_>]) -> String {
+    pub(crate) fn outcome_phrase(&self, contests: &[&Contest<'_>]) -> String {
         const MAX_NAMES: usize = 4;
-        let names: Vec<String> = parts.iter().map(|it| format!("“{}”", it.name)).collect();
+        let names: Vec<String> = contests.iter().map(|it| format!("“{}”", it.name)).collect();
         match names.len() {
             _ if !self.night.rules.has_contests() => "the outcome".to_owned(),
             ..=MAX_NAMES => format!("the outcome of {}", listed(&names, "and")),
@@ -107,15 +107,15 @@ impl<'v> Source<'v> {
 
     /// `February 9, 2028`.
     pub(crate) fn day(&self, time: UnixSeconds) -> String {
-        self.formatted(time, "%B %-d, %Y")
+        self.format_time(time, "%B %-d, %Y")
     }
 
     /// `Feb 9, 2028, 3:55 PM`.
-    pub(crate) fn moment(&self, time: UnixSeconds) -> String {
-        self.formatted(time, "%b %-d, %Y, %-I:%M %p")
+    pub(crate) fn date_and_time(&self, time: UnixSeconds) -> String {
+        self.format_time(time, "%b %-d, %Y, %-I:%M %p")
     }
 
-    fn formatted(&self, time: UnixSeconds, format: &str) -> String {
+    fn format_time(&self, time: UnixSeconds, format: &str) -> String {
         timestamp(time)
             .to_zoned(self.zone.clone())
             .strftime(format)

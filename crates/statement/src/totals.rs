@@ -10,7 +10,7 @@ use caucus::{
 use export::{Figures, Summary, with_commas};
 use pdf::statement::{Block, Column};
 
-use crate::source::{Part, Source, capitalised};
+use crate::source::{Contest, Source, capitalised};
 
 /// As many columns of numbers as fit beside a name.
 const MAX_COLUMNS: usize = 7;
@@ -47,11 +47,11 @@ impl<'r> Figure<'r> {
             .enumerate()
             .filter(|(_, it)| is_shown(it.id));
         let columns = columns.map(|(position, it)| Self::Column(position, &it.name));
-        let last = match rules.award() {
+        let result_figure = match rules.award() {
             Some(_) => Some(Self::Equivalents),
             None => (form.columns().len() > 1).then_some(Self::Result),
         };
-        columns.chain(last).collect()
+        columns.chain(result_figure).collect()
     }
 
     fn name(self) -> String {
@@ -72,8 +72,8 @@ impl<'r> Figure<'r> {
             Self::Column(position, _) => row.numbers.get(position).map(with_commas),
             Self::Result => Some(with_commas(&row.of(rules, rules.form().result()))),
             Self::Equivalents => Some(with_commas(&row.sde.decimal(4))),
-            Self::Share(all) => line.total.percent_of(all, 1).map(|it| format!("{it}%")),
-            Self::Delegates(all) => Some(all.of(&line.group).to_string()),
+            Self::Share(sum) => line.total.percent_of(sum, 1).map(|it| format!("{it}%")),
+            Self::Delegates(seats) => Some(seats.of(&line.group).to_string()),
             Self::ShareOfBase(_) if line.group.is_abstention() => None,
             Self::ShareOfBase(ranking) => ranking.share_of_base(line).map(|it| format!("{it}%")),
         });
@@ -82,58 +82,60 @@ impl<'r> Figure<'r> {
 }
 
 /// The totals of one count, in the order of its ranking.
-pub(crate) fn overall(source: &Source<'_>, part: &Part<'_>) -> Vec<Block> {
-    let Part {
+pub(crate) fn overall(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> {
+    let Contest {
         summary, ranking, ..
-    } = part;
+    } = contest;
     let (rules, lines) = (summary.rules(), ranking.lines());
     let totals = summary.results().map_or(&[][..], |it| &it.statewide);
-    let all: Sde = lines.iter().map(|line| line.total.clone()).sum();
+    let sum: Sde = lines.iter().map(|line| line.total.clone()).sum();
     let national = ranking.delegates();
     let mut figures = Figure::all(rules);
     figures.push(
         ranking
             .threshold()
-            .map_or(Figure::Share(&all), |_| Figure::ShareOfBase(ranking)),
+            .map_or(Figure::Share(&sum), |_| Figure::ShareOfBase(ranking)),
     );
     figures.extend(national.as_ref().map(Figure::Delegates));
-    let first = if rules.is_question() {
+    let name_heading = if rules.is_question() {
         "Answer"
     } else {
         "Candidate"
     };
-    let heading = rules.contest().map_or("Totals", |_| &part.name);
+    let heading = rules.contest().map_or("Totals", |_| &contest.name);
     let mut blocks = vec![Block::Heading(heading.to_owned())];
     for figures in figures.chunks(MAX_COLUMNS) {
         let rows = lines.iter().map(|line| {
             let (remark, numbers) = (
-                remark(part, line),
+                remark(contest, line),
                 figures.iter().map(|it| it.cell_text(rules, totals, line)),
             );
-            let cells = once(name(line)).chain(numbers).chain([remark.to_owned()]);
+            let cells = once(line_name(line))
+                .chain(numbers)
+                .chain([remark.to_owned()]);
             (["Elected", "Passed"].contains(&remark), cells.collect())
         });
         let headings = figures.iter().map(|it| it.name()).chain([String::new()]);
-        blocks.push(table(first, headings, rows));
+        blocks.push(table(name_heading, headings, rows));
     }
     blocks.push(Block::Note(caucus::with_full_stops(notes(
-        source, part, totals,
+        source, contest, totals,
     ))));
-    blocks.extend(delegates(part));
+    blocks.extend(delegates(contest));
     blocks
 }
 
 /// The table of the parts if there are several, and the rule. Empty in a count without delegates.
-fn delegates(part: &Part<'_>) -> Vec<Block> {
-    let Some(rule) = part.summary.rules().delegation() else {
+fn delegates(contest: &Contest<'_>) -> Vec<Block> {
+    let Some(rule) = contest.summary.rules().delegation() else {
         return Vec::new();
     };
-    let delegates = part
+    let delegates = contest
         .ranking
         .delegates()
         .filter(|_| rule.total() != rule.at_large);
     let mut blocks = delegates
-        .map(|it| delegates_by_part(part, &it))
+        .map(|it| delegate_table(contest, &it))
         .unwrap_or_default();
     blocks.push(Block::Note(format!(
         "{} The party's own rules decide who gets its delegates, and whether it has others than these.",
@@ -142,9 +144,9 @@ fn delegates(part: &Part<'_>) -> Vec<Block> {
     blocks
 }
 
-fn delegates_by_part(part: &Part<'_>, delegates: &NationalDelegates) -> Vec<Block> {
-    let lines = part.ranking.lines().iter();
-    let holders = lines.filter(|it| delegates.of(&it.group) > Delegates::ZERO);
+fn delegate_table(contest: &Contest<'_>, delegates: &NationalDelegates) -> Vec<Block> {
+    let lines = contest.ranking.lines().iter();
+    let winning_lines = lines.filter(|it| delegates.of(&it.group) > Delegates::ZERO);
     let districts = delegates.districts.iter().map(|(id, it)| {
         let name = if id.is_state() {
             "The state as one district".to_owned()
@@ -153,34 +155,38 @@ fn delegates_by_part(part: &Part<'_>, delegates: &NationalDelegates) -> Vec<Bloc
         };
         (name, it)
     });
-    let others = [
+    let other_parts = [
         ("At large", &delegates.at_large),
         ("Party leaders", &delegates.leaders),
     ];
-    let parts = districts.chain(others.map(|(name, it)| (name.to_owned(), it)));
+    let parts = districts.chain(other_parts.map(|(name, it)| (name.to_owned(), it)));
     let parts: Vec<(String, &Allocation)> =
         parts.filter(|(_, it)| it.seats > Delegates::ZERO).collect();
     let rows = parts.iter().map(|(name, it)| {
-        let seats = holders
+        let seats = winning_lines
             .clone()
             .map(|line| it.of(&line.group))
             .chain([it.open_seats(), it.seats]);
         (false, name, seats.map(|it| it.to_string()).collect())
     });
-    let headings = holders
+    let headings = winning_lines
         .clone()
-        .map(name)
+        .map(line_name)
         .chain(["Open", "All"].map(str::to_owned));
-    side_by_side(
+    split_tables(
         "Delegates",
         &headings.collect::<Vec<_>>(),
         &rows.collect::<Vec<_>>(),
     )
 }
 
-fn notes(source: &Source<'_>, part: &Part<'_>, totals: &[ResultRow]) -> Vec<String> {
-    let (rules, progress, mut notes) = (part.summary.rules(), part.summary.progress(), Vec::new());
-    if source.parts.len() > 1 {
+fn notes(source: &Source<'_>, contest: &Contest<'_>, totals: &[ResultRow]) -> Vec<String> {
+    let (rules, progress, mut notes) = (
+        contest.summary.rules(),
+        contest.summary.progress(),
+        Vec::new(),
+    );
+    if source.contests.len() > 1 {
         let [included, units] = [progress.included(), progress.units].map(|it| with_commas(&it));
         notes.push(format!(
             "{included} of {units} precincts with this contest have reported"
@@ -200,7 +206,7 @@ fn notes(source: &Source<'_>, part: &Part<'_>, totals: &[ResultRow]) -> Vec<Stri
                 .to_owned(),
         );
     }
-    notes.extend(match part.ranking.threshold() {
+    notes.extend(match contest.ranking.threshold() {
         Some(it) => Some(format!(
             "Shares are of {} {}",
             with_commas(&it.base),
@@ -212,16 +218,16 @@ fn notes(source: &Source<'_>, part: &Part<'_>, totals: &[ResultRow]) -> Vec<Stri
 }
 
 /// What the certified figures mean for a line.
-fn remark(part: &Part<'_>, line: &Line) -> &'static str {
-    let (announcement, winners) = (&part.announcement, part.ranking.winners());
+fn remark(contest: &Contest<'_>, line: &Line) -> &'static str {
+    let (announcement, winners) = (&contest.announcement, contest.ranking.winners());
     match announcement
         .passed
-        .filter(|_| part.ranking.in_favour() == Some(line))
+        .filter(|_| contest.ranking.in_favour() == Some(line))
     {
         _ if !announcement.is_certified => "",
         Some(true) => "Passed",
         Some(false) => "Failed",
-        None if !part.ranking.elects() => "",
+        None if !contest.ranking.elects() => "",
         None if winners.elected.contains(&line.group) => "Elected",
         None => match line.seat {
             Seat::Tied => "Tied",
@@ -232,38 +238,42 @@ fn remark(part: &Part<'_>, line: &Line) -> &'static str {
     }
 }
 
-/// The tables by county and by precinct. The `marked` precincts have a contrary record.
+/// The tables by county and by precinct. The `marked_units` precincts have a contrary record.
 pub(crate) fn by_area(
     source: &Source<'_>,
     lists_precincts: bool,
-    marked: &BTreeSet<&UnitId>,
+    marked_units: &BTreeSet<&UnitId>,
 ) -> Vec<Block> {
     let (night, mut blocks) = (&source.night, Vec::new());
-    let is_large = night.roster.precincts().count() > MAX_PRECINCTS && source.has_areas;
+    let is_large = night.roster.precincts().count() > MAX_PRECINCTS && source.is_multi_area;
     let mut has_marks = false;
-    for part in &source.parts {
-        let roster = night.roster.part(&night.rules, part.summary.rules());
-        let counties = counties(&roster, &part.summary);
+    for contest in &source.contests {
+        let roster = night.roster.part(&night.rules, contest.summary.rules());
+        let counties = counties(&roster, &contest.summary);
         if is_large && counties.len() > 1 {
-            blocks.extend(tables("County", part, &counties));
+            blocks.extend(tables("County", contest, &counties));
         }
         let units = night.units.iter().flatten();
         let units =
             units.filter_map(|it| Some((roster.unit(&it.row.unit)?, it.row.report.figures())));
         let units = units.filter(|(unit, _)| !roster.is_test_line(unit));
         let precinct = |(unit, figures): (&Unit, Option<&Figures>)| {
-            let mark = if marked.contains(&unit.id) { "*" } else { "" };
+            let mark = if marked_units.contains(&unit.id) {
+                "*"
+            } else {
+                ""
+            };
             (
                 source.unit_name(unit) + mark,
                 figures
-                    .map(|it| rows_of(part.summary.rules(), it))
+                    .map(|it| rows_of(contest.summary.rules(), it))
                     .unwrap_or_default(),
             )
         };
         let precincts: Vec<NamedSums> = units.map(precinct).collect();
         if (lists_precincts || !is_large) && precincts.len() > 1 {
-            has_marks |= !marked.is_empty();
-            blocks.extend(tables("Precinct", part, &precincts));
+            has_marks |= !marked_units.is_empty();
+            blocks.extend(tables("Precinct", contest, &precincts));
         }
     }
     let note = has_marks
@@ -279,11 +289,12 @@ pub(crate) fn by_area(
 }
 
 /// A table for each figure of a caucus, or one for the result of a count, with a row for each place and the total.
-fn tables(noun: &str, part: &Part<'_>, places: &[NamedSums]) -> Vec<Block> {
-    let (rules, lines) = (part.summary.rules(), part.ranking.lines());
+fn tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<Block> {
+    let (rules, lines) = (contest.summary.rules(), contest.ranking.lines());
     let total = (
         "Total".to_owned(),
-        part.summary
+        contest
+            .summary
             .results()
             .map(|it| it.statewide.clone())
             .unwrap_or_default(),
@@ -298,13 +309,13 @@ fn tables(noun: &str, part: &Part<'_>, places: &[NamedSums]) -> Vec<Block> {
         .filter(|(_, it)| rules.has_total_of(it.id));
     let headings: Vec<String> = lines
         .iter()
-        .map(name)
+        .map(line_name)
         .chain(room.clone().map(|(_, it)| it.name.clone()))
         .collect();
     let mut blocks = Vec::new();
     for figure in figures {
         let subject = [
-            rules.contest().map(|_| part.name.clone()),
+            rules.contest().map(|_| contest.name.clone()),
             rules.award().map(|_| figure.name()),
         ];
         let subject: String = subject
@@ -329,17 +340,17 @@ fn tables(noun: &str, part: &Part<'_>, places: &[NamedSums]) -> Vec<Block> {
                 .chain(room_cells)
                 .collect()
         };
-        let all = places.iter().map(|it| (false, it)).chain([(true, &total)]);
-        let all: Vec<_> = all
+        let all_rows = places.iter().map(|it| (false, it)).chain([(true, &total)]);
+        let all_rows: Vec<_> = all_rows
             .map(|(is_total, (name, rows))| (is_total, name, numbers(rows)))
             .collect();
-        blocks.extend(side_by_side(noun, &headings, &all));
+        blocks.extend(split_tables(noun, &headings, &all_rows));
     }
     blocks
 }
 
 /// As many tables of about equal width as these columns need.
-fn side_by_side(
+fn split_tables(
     noun: &str,
     headings: &[String],
     rows: &[(bool, &String, Vec<String>)],
@@ -359,16 +370,16 @@ fn side_by_side(
 }
 
 /// A precinct's sheet in the form of an area's sums.
-fn rows_of(part: &Rules, figures: &Figures) -> Vec<ResultRow> {
-    let Some(sheet) = figures.worksheet.part(part) else {
+fn rows_of(rules: &Rules, figures: &Figures) -> Vec<ResultRow> {
+    let Some(sheet) = figures.worksheet.part(rules) else {
         return Vec::new();
     };
-    let groups = part
+    let groups = rules
         .groups()
         .iter()
-        .map(|it| (Some(&it.id), part.form().columns()));
+        .map(|it| (Some(&it.id), rules.form().columns()));
     let rows = groups
-        .chain([(None, part.form().room())])
+        .chain([(None, rules.form().room())])
         .map(|(group, columns)| ResultRow {
             group: group.cloned(),
             numbers: columns
@@ -400,17 +411,17 @@ fn counties(roster: &Roster, summary: &Summary) -> Vec<NamedSums> {
         .collect()
 }
 
-fn name(line: &Line) -> String {
+fn line_name(line: &Line) -> String {
     caucus::marked_name(&line.name, line.withdrawn)
 }
 
 fn table(
-    first: &str,
+    name_heading: &str,
     numbers: impl Iterator<Item = String>,
     rows: impl Iterator<Item = (bool, Vec<String>)>,
 ) -> Block {
     Block::Figures {
-        columns: once(Column::Text(first.to_owned(), 2))
+        columns: once(Column::Text(name_heading.to_owned(), 2))
             .chain(numbers.map(Column::Numbers))
             .collect(),
         rows: rows.collect(),

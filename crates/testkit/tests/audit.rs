@@ -9,7 +9,7 @@
 )]
 
 use caucus::{FindingCode, Rules};
-use release::{Audit, Part, Places, Series, Sheets, Snapshot};
+use release::{Audit, Fraction, Places, Series, Sheets, Snapshot};
 use testkit::shared_data;
 
 fn read() -> (Rules, Places, Series) {
@@ -29,8 +29,8 @@ fn audit(releases: usize) -> Audit {
     Audit::of(&rules, &places.roster, &series).unwrap().unwrap()
 }
 
-fn part(are: u64, of: u64) -> Part {
-    Part { are, of }
+fn part(matching: u64, total: u64) -> Fraction {
+    Fraction { matching, total }
 }
 
 /// Units, and the sums of both alignments.
@@ -139,7 +139,7 @@ fn every_contradiction_of_the_last_release_is_counted() {
     for code in FindingCode::ALL {
         let listed = CONTRADICTIONS.iter().find(|(listed, ..)| *listed == code);
         let expected = listed.map_or((0, 0), |(_, count, beside)| (*count, *beside));
-        let found = (audit.count(code), audit.satellites_beside(code));
+        let found = (audit.count(code), audit.uncounted_satellites(code));
         if found != expected {
             wrong.push(format!("{code}: {found:?}, expected {expected:?}"));
         }
@@ -147,7 +147,10 @@ fn every_contradiction_of_the_last_release_is_counted() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     // One more satellite has only an error of alignment.
     assert_eq!(
-        (audit.any_error().len(), audit.any_error_at_all().len()),
+        (
+            audit.error_units().len(),
+            audit.error_units_with_satellites().len()
+        ),
         (222, 223)
     );
 }
@@ -159,13 +162,13 @@ fn the_rules_reproduce_what_they_did_and_every_equivalent_is_exact() {
     assert_eq!(last.units, part(1765, 1765));
     assert_eq!(last.reproduction.clean, part(1364, 1421));
     assert_eq!(last.reproduction.all, part(1546, 1676));
-    assert_eq!(last.worth.precincts, part(1677, 1677));
-    assert_eq!(last.worth.satellites, part(83, 83));
+    assert_eq!(last.exact_sdes.precincts, part(1677, 1677));
+    assert_eq!(last.exact_sdes.satellites, part(83, 83));
     let first = audit(1);
     assert_eq!(first.units, part(1250, 1765));
     assert_eq!(first.reproduction.clean, part(1150, 1154));
     assert_eq!(first.reproduction.clean.percent().as_deref(), Some("99.65"));
     // The published 40 count Scott B52, whose double D52 came with a later release.
-    assert_eq!(first.any_error().len(), 39);
-    assert_eq!(first.worth.precincts, part(1250, 1250));
+    assert_eq!(first.error_units().len(), 39);
+    assert_eq!(first.exact_sdes.precincts, part(1250, 1250));
 }

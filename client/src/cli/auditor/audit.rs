@@ -8,8 +8,8 @@ use caucus::{AwardRules, FindingCode, ResultRow, Rules, Sde, Severity, Sum};
 use clap::Args;
 use client_core::disk::folder_of;
 use release::{
-    Audit as Audited, Equivalents, Part, PlacedFinding, Places, ReleaseError, Series, Snapshot,
-    Subject, numbered,
+    Audit as AuditResult, Equivalents, Fraction, PlacedFinding, Places, ReleaseError, Series,
+    Snapshot, Subject, numbered,
 };
 use serde_json::{Value, json};
 
@@ -75,15 +75,15 @@ impl Audit {
         let (places, series) = self
             .read(&rules)
             .or_fail(Exit::Usage, "the release cannot be read")?;
-        let audited = Audited::of(&rules, &places.roster, &series)
+        let audit = AuditResult::of(&rules, &places.roster, &series)
             .or_fail(
                 Exit::Usage,
                 "the totals of the release cannot be calculated",
             )?
             .ok_or_else(|| Failure::new(Exit::Usage, "there is no release to audit"))?;
-        let report = self.report(&audited, &rules);
+        let report = self.report(&audit, &rules);
         output.result("tally.audit/v1", &report, || {
-            report_text(&audited, &rules, self.units)
+            report_text(&audit, &rules, self.units)
         })
     }
 
@@ -112,45 +112,46 @@ impl Audit {
     }
 
     /// The report as JSON.
-    fn report(&self, audited: &Audited, rules: &Rules) -> Value {
+    fn report(&self, audit: &AuditResult, rules: &Rules) -> Value {
         let codes = || {
             FindingCode::ALL
                 .into_iter()
                 .filter(|code| occurs_in_release(*code))
         };
-        let counts = codes().map(|code| (code.as_str(), audited.count(code)));
-        let satellites = codes().map(|code| (code.as_str(), audited.satellites_beside(code)));
+        let counts = codes().map(|code| (code.as_str(), audit.count(code)));
+        let satellites = codes().map(|code| (code.as_str(), audit.uncounted_satellites(code)));
         let satellites = satellites.filter(|(_, count)| *count > 0);
-        let unseen = audited.unseen.iter();
-        let unseen = unseen.map(|(code, why)| (code.as_str(), *why));
-        let names = |(code, hits): (&FindingCode, &Vec<PlacedFinding>)| {
-            let names = hits.iter().map(|hit| hit.subject.as_str());
+        let unanswerable = audit.unanswerable.iter();
+        let unanswerable = unanswerable.map(|(code, why)| (code.as_str(), *why));
+        let names = |(code, placed): (&FindingCode, &Vec<PlacedFinding>)| {
+            let names = placed.iter().map(|it| it.subject.as_str());
             (code.as_str(), names.collect::<Value>())
         };
-        let findings = audited.findings.iter();
+        let findings = audit.findings.iter();
         let findings = findings
             .filter(|(code, _)| occurs_in_release(**code))
             .map(names);
-        let share = |part: Part| json!({ "reproduced": part.are, "of": part.of, "percent": part.percent() });
-        let exact = |part: Part| json!({ "exact": part.are, "of": part.of });
-        let Audited {
+        let share = |fraction: Fraction| json!({ "reproduced": fraction.matching, "of": fraction.total, "percent": fraction.percent() });
+        let exact =
+            |fraction: Fraction| json!({ "exact": fraction.matching, "of": fraction.total });
+        let AuditResult {
             reproduction,
-            worth,
+            exact_sdes,
             ..
-        } = audited;
+        } = audit;
         without_nulls(json!({
-            "release": audited.name,
-            "units": audited.units.are,
-            "units_of": audited.units.of,
+            "release": audit.name,
+            "units": audit.units.matching,
+            "units_of": audit.units.total,
             "findings": counts.collect::<Value>(),
             "satellites_beside": satellites.collect::<Value>(),
-            "not_seen": unseen.collect::<Value>(),
-            "any_error": audited.any_error().len(),
-            "any_error_with_satellites_beside": audited.any_error_at_all().len(),
+            "not_seen": unanswerable.collect::<Value>(),
+            "any_error": audit.error_units().len(),
+            "any_error_with_satellites_beside": audit.error_units_with_satellites().len(),
             "reproduction": { "clean": share(reproduction.clean), "all": share(reproduction.all) },
-            "sde_exact": { "precincts": exact(worth.precincts), "satellites": exact(worth.satellites) },
-            "national_delegates": national(rules, audited).into_iter().collect::<Value>(),
-            "totals": totals(rules, audited),
+            "sde_exact": { "precincts": exact(exact_sdes.precincts), "satellites": exact(exact_sdes.satellites) },
+            "national_delegates": national_seats(rules, audit).into_iter().collect::<Value>(),
+            "totals": totals(rules, audit),
             "units_by_finding": self.units.then(|| findings.collect::<Value>()),
         }))
     }
@@ -170,8 +171,8 @@ const fn occurs_in_release(code: FindingCode) -> bool {
 }
 
 /// The three data sets by group, with their sums. Equivalents are included only if the release has them.
-fn totals(rules: &Rules, audited: &Audited) -> Value {
-    let rows = &audited.results.statewide;
+fn totals(rules: &Rules, audit: &AuditResult) -> Value {
+    let rows = &audit.results.statewide;
     let name = |row: &ResultRow| {
         row.group
             .as_ref()
@@ -185,29 +186,29 @@ fn totals(rules: &Rules, audited: &Audited) -> Value {
         (groups.collect::<Value>(), sum)
     };
     let sum: Sde = rows.iter().map(|row| row.sde.clone()).sum();
-    let published = audited.equivalents == Equivalents::Published;
+    let has_sdes = audit.equivalents == Equivalents::Published;
     let equivalents = |format: fn(&Sde) -> String| {
         let groups = rows.iter().map(|row| (name(row), format(&row.sde)));
-        published
+        has_sdes
             .then(|| (groups.collect::<Value>(), format(&sum)))
             .unzip()
     };
-    let Some(reads) = rules.award().map(AwardRules::reads) else {
+    let Some(columns) = rules.award().map(AwardRules::reads) else {
         return Value::Null;
     };
-    let (first, first_sum) = people(&reads.first);
-    let (last, last_sum) = people(&reads.last);
+    let (first_votes, first_sum) = people(&columns.first);
+    let (final_votes, final_sum) = people(&columns.last);
     let (sde, sde_sum) = equivalents(|sde| sde.decimal(4));
     let (exact, exact_sum) = equivalents(Sde::exact);
     let sums = json!({
         "first_alignment": first_sum,
-        "final_alignment": last_sum,
+        "final_alignment": final_sum,
         "sde": sde_sum,
         "sde_exact": exact_sum,
     });
     without_nulls(json!({
-        "first_alignment": first,
-        "final_alignment": last,
+        "first_alignment": first_votes,
+        "final_alignment": final_votes,
         "sde": sde,
         "sde_exact": exact,
         "sums": without_nulls(sums),
@@ -215,11 +216,11 @@ fn totals(rules: &Rules, audited: &Audited) -> Value {
 }
 
 /// The groups that win national delegates with these figures, and how many; the most first.
-fn national(rules: &Rules, audited: &Audited) -> Vec<(String, u64)> {
-    if audited.equivalents == Equivalents::Absent {
+fn national_seats(rules: &Rules, audit: &AuditResult) -> Vec<(String, u64)> {
+    if audit.equivalents == Equivalents::Absent {
         return Vec::new();
     }
-    let Some(national) = caucus::national(rules, &audited.results) else {
+    let Some(national) = caucus::national(rules, &audit.results) else {
         return Vec::new();
     };
     let groups = rules.groups().iter();
@@ -233,22 +234,22 @@ fn national(rules: &Rules, audited: &Audited) -> Vec<(String, u64)> {
 
 /// The report for people: the totals, how well the rules explain the awards, and every contradiction, the most serious
 /// first.
-fn report_text(audited: &Audited, rules: &Rules, show_all: bool) -> String {
-    let share = |part: Part| match part.percent() {
-        Some(percent) => format!("{part} ({percent} %)"),
-        None => part.to_string(),
+fn report_text(audit: &AuditResult, rules: &Rules, show_all: bool) -> String {
+    let share = |fraction: Fraction| match fraction.percent() {
+        Some(percent) => format!("{fraction} ({percent} %)"),
+        None => fraction.to_string(),
     };
-    let errors = Part {
-        are: u64::try_from(audited.any_error().len()).unwrap_or(u64::MAX),
-        of: audited.units.are,
+    let errors = Fraction {
+        matching: u64::try_from(audit.error_units().len()).unwrap_or(u64::MAX),
+        total: audit.units.matching,
     };
     let mut heading = vec![
-        format!("{}: {} units", audited.name, audited.units),
+        format!("{}: {} units", audit.name, audit.units),
         format!("  with an error           {}", share(errors)),
     ];
-    match audited.equivalents {
+    match audit.equivalents {
         Equivalents::Published => {
-            let seats = national(rules, audited);
+            let seats = national_seats(rules, audit);
             let seats = seats
                 .iter()
                 .map(|(group, seats)| format!("{group} {seats}"));
@@ -256,12 +257,12 @@ fn report_text(audited: &Audited, rules: &Rules, show_all: bool) -> String {
             heading.extend([
                 format!(
                     "  awards by the rules     {} of clean precincts, {} of all",
-                    share(audited.reproduction.clean),
-                    share(audited.reproduction.all)
+                    share(audit.reproduction.clean),
+                    share(audit.reproduction.all)
                 ),
                 format!(
                     "  equivalents exact       {} precincts, {} satellites",
-                    audited.worth.precincts, audited.worth.satellites
+                    audit.exact_sdes.precincts, audit.exact_sdes.satellites
                 ),
                 format!("  national delegates      {}", seats.join(", ")),
             ]);
@@ -274,37 +275,37 @@ fn report_text(audited: &Audited, rules: &Rules, show_all: bool) -> String {
     }
     let mut parts = vec![
         heading.join("\n"),
-        totals_table(audited, rules),
-        findings_table(audited),
+        totals_table(audit, rules),
+        findings_table(audit),
     ];
-    parts.extend(sentences(audited, show_all));
+    parts.extend(sentences(audit, show_all));
     parts.join("\n\n")
 }
 
-fn totals_table(audited: &Audited, rules: &Rules) -> String {
-    let mut rows: Vec<&ResultRow> = audited.results.statewide.iter().collect();
+fn totals_table(audit: &AuditResult, rules: &Rules) -> String {
+    let mut rows: Vec<&ResultRow> = audit.results.statewide.iter().collect();
     rows.sort_by(|one, other| other.sde.cmp(&one.sde));
-    contest_totals(rules, rows, audited.equivalents, |group| {
+    contest_totals(rules, rows, audit.equivalents, |group| {
         describe::group(rules, group)
     })
 }
 
 /// The codes with findings, the most serious first, then the most frequent.
-fn by_severity(audited: &Audited) -> Vec<(FindingCode, &[PlacedFinding])> {
-    let mut codes: Vec<(FindingCode, &[PlacedFinding])> = audited
+fn by_severity(audit: &AuditResult) -> Vec<(FindingCode, &[PlacedFinding])> {
+    let mut codes: Vec<(FindingCode, &[PlacedFinding])> = audit
         .findings
         .iter()
-        .filter(|(_, hits)| !hits.is_empty())
-        .map(|(code, hits)| (*code, hits.as_slice()))
+        .filter(|(_, findings)| !findings.is_empty())
+        .map(|(code, findings)| (*code, findings.as_slice()))
         .collect();
-    codes.sort_by_key(|(code, hits)| (code.severity(), usize::MAX - hits.len()));
+    codes.sort_by_key(|(code, findings)| (code.severity(), usize::MAX - findings.len()));
     codes
 }
 
-fn findings_table(audited: &Audited) -> String {
-    let row = |(code, hits): (FindingCode, &[PlacedFinding])| {
+fn findings_table(audit: &AuditResult) -> String {
+    let row = |(code, findings): (FindingCode, &[PlacedFinding])| {
         let count = |has_kind: fn(&Subject) -> bool| {
-            let subjects = hits.iter().filter(|hit| has_kind(&hit.subject));
+            let subjects = findings.iter().filter(|finding| has_kind(&finding.subject));
             subjects.count().to_string()
         };
         [
@@ -315,24 +316,24 @@ fn findings_table(audited: &Audited) -> String {
         ]
     };
     let header = ["finding", "precincts", "satellites", "pools"];
-    table(header, by_severity(audited).into_iter().map(row))
+    table(header, by_severity(audit).into_iter().map(row))
 }
 
 /// Headquarters' sentence for each error; with `show_all` also for warnings and evidence.
-fn sentences(audited: &Audited, show_all: bool) -> Option<String> {
+fn sentences(audit: &AuditResult, show_all: bool) -> Option<String> {
     let is_shown = |code: FindingCode| match code.severity() {
         Severity::Error => true,
         Severity::Warning | Severity::Evidence => show_all,
     };
-    let codes = by_severity(audited).into_iter();
-    let hits = codes
+    let codes = by_severity(audit).into_iter();
+    let findings = codes
         .filter(|(code, _)| is_shown(*code))
-        .flat_map(|(_, hits)| hits);
-    let mut rows = hits
-        .map(|hit| {
+        .flat_map(|(_, findings)| findings);
+    let mut rows = findings
+        .map(|placed| {
             [
-                hit.subject.as_str().to_owned(),
-                hit.finding.for_headquarters(),
+                placed.subject.as_str().to_owned(),
+                placed.finding.for_headquarters(),
             ]
         })
         .peekable();

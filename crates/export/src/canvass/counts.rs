@@ -55,7 +55,7 @@ impl PaperCounts {
             pluralise(self.units, "precinct", "precincts"),
             pluralise(self.agrees, "agrees", "agree"),
         )];
-        for (count, one, many, suffix) in [
+        for (count, singular, plural, suffix) in [
             (self.differs, "differs", "differ", ""),
             (
                 self.overruled,
@@ -68,7 +68,7 @@ impl PaperCounts {
             (self.missing, "is", "are", " missing"),
         ] {
             if count > 0 {
-                let verb = pluralise(count, one, many);
+                let verb = pluralise(count, singular, plural);
                 sentences.push(format!("{} {verb}{suffix}.", with_commas(&count)));
             }
         }
@@ -87,6 +87,10 @@ impl FromIterator<PaperState> for PaperCounts {
 }
 
 /// The singular or the plural.
-pub(super) const fn pluralise(count: u64, one: &'static str, many: &'static str) -> &'static str {
-    if count == 1 { one } else { many }
+pub(super) const fn pluralise(
+    count: u64,
+    singular: &'static str,
+    plural: &'static str,
+) -> &'static str {
+    if count == 1 { singular } else { plural }
 }

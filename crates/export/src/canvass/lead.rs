@@ -78,13 +78,13 @@ enum Cause {
 
 /// The precincts of one area.
 struct AreaUnits<'u> {
-    unit_view: BTreeMap<&'u UnitId, &'u UnitRecords>,
+    by_id: BTreeMap<&'u UnitId, &'u UnitRecords>,
     open: &'u OpenPrecincts,
 }
 
 /// The outlook of one count.
 pub(super) struct AreaOutlooks {
-    pub(super) whole: Lead,
+    pub(super) statewide: Lead,
     pub(super) districts: Vec<DistrictOutlook>,
     can_change: bool,
 }
@@ -95,26 +95,26 @@ pub(super) fn contest_outlooks<T: Tables>(
     summaries: &[Summary],
     units: &[UnitRecords],
 ) -> Result<(Lead, Vec<CanvassContest>), Fault> {
-    let (mut contests, mut open) = (Vec::new(), 0);
-    for part in summaries {
-        let Some(contest) = part.rules().contest() else {
+    let (mut contests, mut open_count) = (Vec::new(), 0);
+    for summary in summaries {
+        let Some(contest) = summary.rules().contest() else {
             continue;
         };
         let contest_units = units.iter();
         let contest_units =
-            contest_units.filter(|it| part.roster.unit(&it.unit_view.unit.id).is_some());
+            contest_units.filter(|it| summary.roster.unit(&it.unit_view.unit.id).is_some());
         let contest_units: Vec<&UnitRecords> = contest_units.collect();
-        let areas = area_outlooks(&view.of_contest(Some(contest.id)), part, &contest_units)?;
-        open += usize::from(areas.can_change);
+        let areas = area_outlooks(&view.of_contest(Some(contest.id)), summary, &contest_units)?;
+        open_count += usize::from(areas.can_change);
         contests.push(CanvassContest {
             contest: contest.id.to_string(),
             contest_name: contest.name.clone(),
             counts: contest_units.iter().map(|unit| unit.paper.state).collect(),
-            lead: areas.whole,
+            lead: areas.statewide,
             districts: areas.districts,
         });
     }
-    Ok((Lead::from_contests(&contests, open), contests))
+    Ok((Lead::from_contests(&contests, open_count), contests))
 }
 
 /// The outlook of one count as a whole, and in each district.
@@ -130,26 +130,23 @@ pub(super) fn area_outlooks<T: Tables>(
     let states = units.iter().zip(&sheets);
     let states = states.map(|(unit, sheet)| unit_state(unit, sheet.as_ref()));
     let mut areas = AreaOutlooks {
-        whole: Lead::none("No candidate can lead."),
+        statewide: Lead::without_leader("No candidate can lead."),
         districts: Vec::new(),
         can_change: false,
     };
     for prospect in &open.prospects(summary, states)? {
-        let unit_view = units
+        let by_id = units
             .iter()
             .map(|it| (&it.unit_view.unit.id, *it))
             .collect();
-        let mut area_units = AreaUnits {
-            unit_view,
-            open: &open,
-        };
+        let mut area_units = AreaUnits { by_id, open: &open };
         match &prospect.outlook.contest {
             OutlookArea::Statewide => {
                 let ranking = summary.ranking();
                 let headline = ranking
                     .as_ref()
-                    .map(|it| Announcement::without_outlook(view, summary, it));
-                areas.whole = Lead::new(
+                    .map(|it| Announcement::text_without_outlook(view, summary, it));
+                areas.statewide = Lead::new(
                     rules,
                     ranking.zip(headline.transpose()?),
                     prospect,
@@ -158,7 +155,7 @@ pub(super) fn area_outlooks<T: Tables>(
                 areas.can_change = prospect.can_change;
             }
             OutlookArea::District(id) => {
-                area_units.unit_view.retain(|_, it| {
+                area_units.by_id.retain(|_, it| {
                     summary.roster.district_of(rules, &it.unit_view.unit) == Some(id)
                 });
                 let ranking = summary.of_district(id);
@@ -202,23 +199,23 @@ impl Lead {
 
     fn new(
         rules: &Rules,
-        ranked: Option<(Ranking, String)>,
+        result: Option<(Ranking, String)>,
         prospect: &Prospect,
         units: &AreaUnits<'_>,
     ) -> Self {
         let outlook = &prospect.outlook;
         let reported = || {
             units
-                .unit_view
+                .by_id
                 .values()
                 .filter(|it| it.unit_view.head.is_some())
         };
         if reported().next().is_none() {
-            return Self::none("No precinct has reported.");
+            return Self::without_leader("No precinct has reported.");
         }
-        let Some((ranking, headline)) = ranked.filter(|_| reported().any(|unit| unit.is_shown))
+        let Some((ranking, headline)) = result.filter(|_| reported().any(|unit| unit.is_shown))
         else {
-            return Self::none("No figures are published.");
+            return Self::without_leader("No figures are published.");
         };
         let (leaders, margin) = ranking.first();
         let decimals = rules.award().map_or(0, |_| SDE_DECIMALS);
@@ -231,25 +228,25 @@ impl Lead {
         }
     }
 
-    /// Sums up several contests. It names no leader, and is decided if every contest is. `open` of them can change.
-    fn from_contests(contests: &[CanvassContest], open: usize) -> Self {
+    /// Sums up several contests. It names no leader, and is decided if every contest is. `open_count` of them can change.
+    fn from_contests(contests: &[CanvassContest], open_count: usize) -> Self {
         let leads = contests.iter().map(|contest| &contest.lead);
-        let outlook = match (open, contests.len()) {
-            (0, all) => {
-                format!("No open question can change the outcome of any of the {all} contests.")
+        let outlook = match (open_count, contests.len()) {
+            (0, total) => {
+                format!("No open question can change the outcome of any of the {total} contests.")
             }
-            (open, all) => format!(
-                "Unchecked paper or open questions could change the outcome of {open} of {all} contests."
+            (open_count, total) => format!(
+                "Unchecked paper or open questions could change the outcome of {open_count} of {total} contests."
             ),
         };
         Self {
             decided: leads.clone().all(|lead| lead.decided),
             unbounded: leads.map(|lead| lead.unbounded).max().unwrap_or(0),
-            ..Self::none(&outlook)
+            ..Self::without_leader(&outlook)
         }
     }
 
-    fn none(why: &str) -> Self {
+    fn without_leader(why: &str) -> Self {
         Self {
             outlook: why.to_owned(),
             leaders: Vec::new(),
@@ -263,10 +260,10 @@ impl Lead {
 /// Names the open questions, and says whether they could change the outcome.
 fn verdict(prospect: &Prospect, units: &AreaUnits<'_>) -> String {
     let causes = match listed(&causes(&prospect.outlook, units), "and") {
-        none if none.is_empty() && !prospect.can_change => {
+        list if list.is_empty() && !prospect.can_change => {
             return "No open question can change that.".to_owned();
         }
-        none if none.is_empty() => "open precincts".to_owned(),
+        list if list.is_empty() => "open precincts".to_owned(),
         causes => causes,
     };
     match (prospect.can_change, prospect.outlook.unbounded) {
@@ -284,10 +281,7 @@ fn causes(outlook: &Outlook, units: &AreaUnits<'_>) -> Vec<String> {
     let mut counts: BTreeMap<Cause, u64> = BTreeMap::new();
     for question in &outlook.questions {
         let is_contradicted = units.open.reason(&question.unit) == Some(OpenReason::Contradicted);
-        let unit = units
-            .unit_view
-            .get(&question.unit)
-            .filter(|_| !is_contradicted);
+        let unit = units.by_id.get(&question.unit).filter(|_| !is_contradicted);
         let cause = unit.map_or(Cause::Contradiction, |unit| {
             Cause::from_unit(unit, question.kind)
         });
@@ -316,7 +310,7 @@ impl Cause {
     }
 
     const fn phrase(self, count: u64) -> &'static str {
-        let (one, many) = match self {
+        let (singular, plural) = match self {
             Self::Missing => ("missing paper sheet", "missing paper sheets"),
             Self::Unchecked => ("unchecked precinct", "unchecked precincts"),
             Self::Unpublished => ("unpublished precinct", "unpublished precincts"),
@@ -328,6 +322,6 @@ impl Cause {
             ),
             Self::Chance => ("unrecorded game of chance", "unrecorded games of chance"),
         };
-        pluralise(count, one, many)
+        pluralise(count, singular, plural)
     }
 }

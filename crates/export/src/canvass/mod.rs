@@ -101,9 +101,9 @@ impl Canvass {
         let counts: PaperCounts = units.iter().map(|unit| unit.paper.state).collect();
         let summaries = Summary::of_contests(view, shown)?;
         let (lead, districts, contests) = match summaries.as_slice() {
-            [only] if !rules.has_contests() => {
-                let areas = lead::area_outlooks(view, only, &Vec::from_iter(&units))?;
-                (areas.whole, areas.districts, Vec::new())
+            [summary] if !rules.has_contests() => {
+                let areas = lead::area_outlooks(view, summary, &Vec::from_iter(&units))?;
+                (areas.statewide, areas.districts, Vec::new())
             }
             _ => {
                 let (lead, contests) = lead::contest_outlooks(view, &summaries, &units)?;

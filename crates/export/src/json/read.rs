@@ -48,47 +48,50 @@ impl<'a> Deserialize<'a> for Object<'a> {
 /// Reads the document back and compares every fact with the publication.
 pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
     let document: Object<'_> = serde_json::from_slice(bytes).map_err(|error| unreadable(&error))?;
-    let checker = JsonFacts(expected);
+    let checker = FactChecker(expected);
     for (name, value) in &document.0 {
         match *name {
             "schema" if [SCHEMA, COUNT_SCHEMA].contains(&parse::<&str>(value)?) => {}
-            "contest" => checker.fact(PlaceId::WHOLE, Fact::Contest.as_str(), value)?,
-            "contest_name" => checker.fact(PlaceId::WHOLE, Fact::ContestName.as_str(), value)?,
+            "contest" => checker.check_fact(PlaceId::WHOLE, Fact::Contest.as_str(), value)?,
+            "contest_name" => {
+                checker.check_fact(PlaceId::WHOLE, Fact::ContestName.as_str(), value)?
+            }
             "log" => {
                 for (name, value) in parse::<Object<'_>>(value)?.0 {
-                    checker.fact(PlaceId::WHOLE, &format!("log_{name}"), value)?;
+                    checker.check_fact(PlaceId::WHOLE, &format!("log_{name}"), value)?;
                 }
             }
             // It follows from the rows of `national`, which are compared.
             "national_open" => {}
-            "outcome" => checker.outcome(&parse(value)?)?,
+            "outcome" => checker.check_outcome(&parse(value)?)?,
             "groups" => {
                 for group in parse::<Vec<Object<'_>>>(value)? {
-                    checker.place(Level::Group.with_id(group.str_member("group")?), &group)?;
+                    checker
+                        .check_place(Level::Group.with_id(group.str_member("group")?), &group)?;
                 }
             }
             "areas" => {
                 for area in parse::<Vec<Object<'_>>>(value)? {
                     let level = area.str_member("level")?;
                     let place = place_of(level, area.str_member("place")?);
-                    checker.place(place.ok_or_else(|| unexpected(level))?, &area)?;
+                    checker.check_place(place.ok_or_else(|| unexpected(level))?, &area)?;
                 }
             }
             "units" => {
                 for unit in parse::<Vec<Object<'_>>>(value)? {
-                    checker.place(Level::Unit.with_id(unit.str_member("unit")?), &unit)?;
+                    checker.check_place(Level::Unit.with_id(unit.str_member("unit")?), &unit)?;
                 }
             }
             "national" => {
                 for (basis, row) in rows(value)? {
-                    checker.row(
+                    checker.check_row(
                         Level::National.with_id(row.str_member("part")?),
                         basis,
                         &row,
                     )?;
                 }
             }
-            name => checker.fact(PlaceId::WHOLE, name, value)?,
+            name => checker.check_fact(PlaceId::WHOLE, name, value)?,
         }
     }
     Ok(())
@@ -100,7 +103,7 @@ fn unreadable(error: &serde_json::Error) -> ExportFault {
 
 fn unexpected(written: &str) -> ExportFault {
     let written = written.to_owned();
-    ExportFault::whole(Format::Json, Difference::Stranger { written })
+    ExportFault::of_file(Format::Json, Difference::Stranger { written })
 }
 
 fn parse<'a, T: Deserialize<'a>>(value: &'a RawValue) -> Result<T, ExportFault> {
@@ -109,13 +112,13 @@ fn parse<'a, T: Deserialize<'a>>(value: &'a RawValue) -> Result<T, ExportFault> 
 
 /// Rows by basis.
 fn rows(value: &RawValue) -> Result<Vec<(Basis, Object<'_>)>, ExportFault> {
-    let mut all = Vec::new();
+    let mut basis_rows = Vec::new();
     for (word, rows) in parse::<Object<'_>>(value)?.0 {
         let basis = Basis::parse(word).ok_or_else(|| unexpected(word))?;
         let rows = parse::<Vec<Object<'_>>>(rows)?.into_iter();
-        all.extend(rows.map(|row| (basis, row)));
+        basis_rows.extend(rows.map(|row| (basis, row)));
     }
-    Ok(all)
+    Ok(basis_rows)
 }
 
 impl<'a> Object<'a> {
@@ -126,32 +129,32 @@ impl<'a> Object<'a> {
     }
 }
 
-struct JsonFacts<'e, 'a>(&'e ExpectedFacts<'a>);
+struct FactChecker<'e, 'a>(&'e ExpectedFacts<'a>);
 
-impl JsonFacts<'_, '_> {
+impl FactChecker<'_, '_> {
     /// Compares everything about a place, including its figures.
-    fn place(&self, place: PlaceId<'_>, members: &Object<'_>) -> Result<(), ExportFault> {
+    fn check_place(&self, place: PlaceId<'_>, members: &Object<'_>) -> Result<(), ExportFault> {
         for (name, value) in &members.0 {
             match *name {
                 "group" | "place" | "unit" => {}
-                "head" | "figures" => self.place(place, &parse(value)?)?,
+                "head" | "figures" => self.check_place(place, &parse(value)?)?,
                 "groups" => {
                     for row in parse::<Vec<Object<'_>>>(value)? {
-                        self.row(place, Basis::Reported, &row)?;
+                        self.check_row(place, Basis::Reported, &row)?;
                     }
                 }
                 "results" => {
                     for (basis, row) in rows(value)? {
-                        self.row(place, basis, &row)?;
+                        self.check_row(place, basis, &row)?;
                     }
                 }
-                name => self.fact(place, name, value)?,
+                name => self.check_fact(place, name, value)?,
             }
         }
         Ok(())
     }
 
-    fn outcome(&self, members: &Object<'_>) -> Result<(), ExportFault> {
+    fn check_outcome(&self, members: &Object<'_>) -> Result<(), ExportFault> {
         for (name, value) in &members.0 {
             let fact = match *name {
                 "text" => Fact::Outcome,
@@ -160,13 +163,18 @@ impl JsonFacts<'_, '_> {
                 "is_final" => Fact::Final,
                 _ => continue,
             };
-            self.fact(PlaceId::WHOLE, fact.as_str(), value)?;
+            self.check_fact(PlaceId::WHOLE, fact.as_str(), value)?;
         }
         Ok(())
     }
 
     /// Compares one group's figures.
-    fn row(&self, place: PlaceId<'_>, basis: Basis, row: &Object<'_>) -> Result<(), ExportFault> {
+    fn check_row(
+        &self,
+        place: PlaceId<'_>,
+        basis: Basis,
+        row: &Object<'_>,
+    ) -> Result<(), ExportFault> {
         // The room's row has no group.
         let group = match row.0.iter().find(|(name, _)| *name == "group") {
             Some((_, value)) if value.get() == "null" => "",
@@ -177,16 +185,16 @@ impl JsonFacts<'_, '_> {
                 "group" | "part" => {}
                 "recomputed" => {
                     for (name, value) in parse::<Object<'_>>(value)?.0 {
-                        self.figure(place, Basis::Recomputed, group, name, value)?;
+                        self.check_figure(place, Basis::Recomputed, group, name, value)?;
                     }
                 }
-                name => self.figure(place, basis, group, name, value)?,
+                name => self.check_figure(place, basis, group, name, value)?,
             }
         }
         Ok(())
     }
 
-    fn figure(
+    fn check_figure(
         &self,
         place: PlaceId<'_>,
         basis: Basis,
@@ -198,13 +206,18 @@ impl JsonFacts<'_, '_> {
             let column = Column::Exact(basis, group);
             return self.0.check_fact(place, column, parse(value)?);
         }
-        let set = ColumnId::parse(name).ok_or_else(|| unexpected(name))?;
+        let column_id = ColumnId::parse(name).ok_or_else(|| unexpected(name))?;
         self.0
-            .check_fact(place, Column::Cell(basis, set, group), digits(value)?)
+            .check_fact(place, Column::Cell(basis, column_id, group), digits(value)?)
     }
 
     /// Compares a fact that has the name of its member. Null and an empty list contain no fact.
-    fn fact(&self, place: PlaceId<'_>, name: &str, value: &RawValue) -> Result<(), ExportFault> {
+    fn check_fact(
+        &self,
+        place: PlaceId<'_>,
+        name: &str,
+        value: &RawValue,
+    ) -> Result<(), ExportFault> {
         if place.level == Level::Group && (name, value.get()) == ("withdrawn", "true") {
             return self
                 .0
@@ -212,7 +225,7 @@ impl JsonFacts<'_, '_> {
         }
         let Some(fact) = Fact::parse(name) else {
             // Every other member is a number of the room.
-            return self.figure(place, Basis::Reported, "", name, value);
+            return self.check_figure(place, Basis::Reported, "", name, value);
         };
         let column = Column::Fact(fact);
         match value.get() {

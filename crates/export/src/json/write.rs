@@ -7,8 +7,8 @@ use caucus::{Basis, Column, ColumnId, GroupId, ResultRow, Rules};
 use serde::{Serialize, Serializer};
 
 use super::{COUNT_SCHEMA, SCHEMA};
-use crate::areas::{Area, Counts, areas, rows};
-use crate::facts::{decimal, exact};
+use crate::areas::{Area, Counts, area_rows, areas};
+use crate::facts::{sde_decimal, sde_fraction};
 use crate::number::Decimal;
 use crate::publication::{Figures, Head, LogHead, Publication, UnitRow};
 use crate::supplement::Supplement;
@@ -271,7 +271,7 @@ fn area_row<'a>(
 ) -> AreaRow<'a> {
     let counts = area.counts;
     let results = Basis::ALL.into_iter().filter_map(|basis| {
-        let rows = rows(publication, basis, area.place)?;
+        let rows = area_rows(publication, basis, area.place)?;
         Some((basis.as_str(), {
             let rows = rows
                 .iter()
@@ -283,7 +283,7 @@ fn area_row<'a>(
         level: area.place.level.as_str(),
         place: area.place.id,
         name: area.name,
-        within: area.within.map(caucus::DistrictId::as_str),
+        within: area.district.map(caucus::DistrictId::as_str),
         counts,
         percent_reporting: Decimal(counts.percent_reporting()),
         percent_verified: Decimal(counts.percent_verified()),
@@ -353,8 +353,8 @@ fn unit_figures<'a>(rules: &'a Rules, figures: &Figures) -> UnitFigures<'a> {
 fn group_row<'a>(rules: &Rules, figures: &Figures, group: &'a GroupId) -> GroupRow<'a> {
     let worth = |sdes| {
         rules.award().map(|_| Worth {
-            sde: Decimal(decimal(sdes, group)),
-            sde_exact: exact(sdes, group),
+            sde: Decimal(sde_decimal(sdes, group)),
+            sde_exact: sde_fraction(sdes, group),
         })
     };
     let form = rules.form();

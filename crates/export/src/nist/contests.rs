@@ -7,9 +7,9 @@ use caucus::{Base, Basis, ColumnId, ContestHeading, Group, GroupId, Method, Rule
 use super::output::{
     OutputCandidate, OutputContest, OutputGpUnit, OutputSelection, OutputVoteCounts,
 };
-use super::values::{PARTY, STATE, count_type, gp_id, identifier, text};
+use super::values::{PARTY_ID, STATE_ID, count_type, gp_id, identifier, text};
 use super::{CONTEST_DISTRICT, other_type};
-use crate::areas::{Area, rows};
+use crate::areas::{Area, area_rows};
 use crate::cells::{Cell, area_cells, unit_cells};
 use crate::number::Decimal;
 use crate::place::{Level, PlaceId};
@@ -19,7 +19,7 @@ use crate::supplement::Supplement;
 /// One contest of a publication.
 pub(super) struct Contest<'a> {
     publication: &'a Publication,
-    part: &'a Rules,
+    rules: &'a Rules,
     /// The units whose sheet has it.
     units: Vec<&'a UnitRow>,
 }
@@ -27,10 +27,10 @@ pub(super) struct Contest<'a> {
 impl<'a> Contest<'a> {
     /// The contests in the order of the paper.
     pub(super) fn all(publication: &'a Publication) -> Vec<Self> {
-        let contest = |part| Self {
+        let contest = |rules| Self {
             publication,
-            part,
-            units: publication.units_of(part).collect(),
+            rules,
+            units: publication.units_of(rules).collect(),
         };
         publication.rules.parts().map(contest).collect()
     }
@@ -38,7 +38,7 @@ impl<'a> Contest<'a> {
     /// The heading, if the publication has several contests.
     fn heading(&self) -> Option<&'a ContestHeading> {
         let has_several = self.publication.rules.has_contests();
-        self.part.contest().filter(|_| has_several)
+        self.rules.contest().filter(|_| has_several)
     }
 
     /// The place of its own district, if some units do not have it.
@@ -51,13 +51,13 @@ impl<'a> Contest<'a> {
     /// The id that a group has in the publication.
     fn id_of(&self, group: &Group) -> GroupId {
         match self.heading() {
-            Some(_) => self.part.whole_group(&group.id),
+            Some(_) => self.rules.whole_group(&group.id),
             None => group.id.clone(),
         }
     }
 
     /// How many of its units have figures, and how many it has.
-    fn progress(&self) -> (u64, u64) {
+    fn unit_counts(&self) -> (u64, u64) {
         let reported = self.units.iter().filter(|it| it.report.figures().is_some());
         let count = |units: usize| u64::try_from(units).unwrap_or(u64::MAX);
         (count(reported.count()), count(self.units.len()))
@@ -65,7 +65,7 @@ impl<'a> Contest<'a> {
 
     /// Its own district, if it needs one.
     pub(super) fn district(&self) -> Option<OutputGpUnit<'a>> {
-        let (place, (reported, total)) = (self.own_district()?, self.progress());
+        let (place, (reported, total)) = (self.own_district()?, self.unit_counts());
         let units = self.units.iter();
         let units = units.map(|row| gp_id(Level::Unit.with_id(row.unit.as_str())));
         Some(OutputGpUnit {
@@ -82,39 +82,39 @@ impl<'a> Contest<'a> {
     }
 
     pub(super) fn candidates(&self, supplement: &Supplement) -> Vec<OutputCandidate<'a>> {
-        if self.part.is_question() {
+        if self.rules.is_question() {
             return Vec::new();
         }
         let withdrawn = &self.publication.withdrawn;
-        let winners = supplement.final_winners(&self.publication.rules, self.part);
+        let winners = supplement.final_winners(&self.publication.rules, self.rules);
         let candidate = |group: &'a Group| OutputCandidate {
             id: format!("cand-{}", self.id_of(group)),
             ballot_name: text(&group.name),
             // These groups are not people, so they are no party's candidates.
             party_id: (group.id.can_lead()
                 && !matches!(group.id.as_str(), "other" | "uncommitted"))
-            .then_some(PARTY),
+            .then_some(PARTY_ID),
             pre_election_status: withdrawn
                 .contains(&self.id_of(group))
                 .then_some("withdrawn"),
             post_election_status: winners.contains(&self.id_of(group)).then_some("winner"),
         };
-        self.part.groups().iter().map(candidate).collect()
+        self.rules.groups().iter().map(candidate).collect()
     }
 
-    pub(super) fn output(&self, areas: &[Area<'_>]) -> OutputContest<'a> {
-        let (award, (reported, total)) = (self.part.award(), self.progress());
-        let has_candidates = !self.part.is_question();
-        let (groups, method) = (self.part.groups().iter(), self.part.method());
+    pub(super) fn to_output(&self, areas: &[Area<'_>]) -> OutputContest<'a> {
+        let (award, (reported, total)) = (self.rules.award(), self.unit_counts());
+        let has_candidates = !self.rules.is_question();
+        let (groups, method) = (self.rules.groups().iter(), self.rules.method());
         let threshold = self
-            .part
+            .rules
             .method_in_words()
             .pop()
             .filter(|_| !has_candidates);
         let variation = variation(method, has_candidates).filter(|_| award.is_none());
         let other_variation = || match award {
             Some(_) => "caucus-alignment-viability".to_owned(),
-            None => self.part.method_in_words().join("; "),
+            None => self.rules.method_in_words().join("; "),
         };
         OutputContest {
             class: if has_candidates {
@@ -127,16 +127,18 @@ impl<'a> Contest<'a> {
                 None => "contest-preference".to_owned(),
             },
             name: self
-                .part
+                .rules
                 .contest()
-                .map_or_else(|| self.part.title(), |it| &it.name),
-            election_district_id: self.own_district().map_or_else(|| STATE.to_owned(), gp_id),
+                .map_or_else(|| self.rules.title(), |it| &it.name),
+            election_district_id: self
+                .own_district()
+                .map_or_else(|| STATE_ID.to_owned(), gp_id),
             votes_allowed: has_candidates.then(|| method.marks().into()),
             number_elected: (method.seats() > 1).then(|| method.seats().into()),
             passage_threshold: threshold.map(text),
             vote_variation: variation.unwrap_or("other"),
             other_vote_variation: variation.is_none().then(other_variation),
-            primary_party_ids: has_candidates.then_some([PARTY]),
+            primary_party_ids: has_candidates.then_some([PARTY_ID]),
             sub_units_reported: reported,
             total_sub_units: total,
             contest_selection: groups.map(|group| self.selection(areas, group)).collect(),
@@ -144,7 +146,7 @@ impl<'a> Contest<'a> {
     }
 
     fn selection(&self, areas: &[Area<'_>], group: &'a Group) -> OutputSelection<'a> {
-        let (id, is_answer) = (self.id_of(group), self.part.is_question());
+        let (id, is_answer) = (self.id_of(group), self.rules.is_question());
         OutputSelection {
             class: if is_answer {
                 "ElectionResults.BallotMeasureSelection"
@@ -162,14 +164,18 @@ impl<'a> Contest<'a> {
     fn votes(&self, areas: &[Area<'_>], group: &GroupId) -> Vec<OutputVoteCounts> {
         let mut counts = Vec::new();
         let rules = &self.publication.rules;
-        let is_count = rules.award().is_none();
+        let has_no_award = rules.award().is_none();
         let areas = areas.iter().map(|area| (area.place, area.place));
         // The contest's district has all its units, so it has the sums of the state.
-        let district = self.own_district().map(|own| (own, PlaceId::STATE));
-        for (place, summed) in areas.chain(district) {
-            let listed = rows(self.publication, Basis::Reported, summed).unwrap_or_default();
-            if let Some(row) = listed.iter().find(|row| row.group.as_ref() == Some(group)) {
-                let result = is_count.then(|| row.sde.decimal(0));
+        let district = self.own_district().map(|place| (place, PlaceId::STATE));
+        for (place, sum_place) in areas.chain(district) {
+            let result_rows =
+                area_rows(self.publication, Basis::Reported, sum_place).unwrap_or_default();
+            if let Some(row) = result_rows
+                .iter()
+                .find(|row| row.group.as_ref() == Some(group))
+            {
+                let result = has_no_award.then(|| row.sde.decimal(0));
                 let cells = area_cells(rules, Basis::Reported, row);
                 counts.extend(vote_counts(place, cells, result));
             }
@@ -178,7 +184,7 @@ impl<'a> Contest<'a> {
             if let Some(figures) = row.report.figures() {
                 let place = Level::Unit.with_id(row.unit.as_str());
                 let result = figures.worksheet.of_group(rules.form().result(), group);
-                let result = is_count.then(|| result.to_string());
+                let result = has_no_award.then(|| result.to_string());
                 counts.extend(vote_counts(
                     place,
                     unit_cells(rules, figures, group),
@@ -192,15 +198,15 @@ impl<'a> Contest<'a> {
 
 /// `None` if the standard's word would lose the threshold. Only a question has a field of its own for it.
 fn variation(method: Method, has_candidates: bool) -> Option<&'static str> {
-    let Some(needs) = method.needs() else {
+    let Some(threshold) = method.needs() else {
         return Some(if method.seats() > 1 {
             "n-of-m"
         } else {
             "plurality"
         });
     };
-    let is_usual = method.seats() == 1 && !needs.is_inclusive && needs.base == Base::Votes;
-    match (u128::from(needs.share.numerator()) * 2).cmp(&needs.share.denominator().into()) {
+    let is_usual = method.seats() == 1 && !threshold.is_inclusive && threshold.base == Base::Votes;
+    match (u128::from(threshold.share.numerator()) * 2).cmp(&threshold.share.denominator().into()) {
         Ordering::Greater if !has_candidates => Some("super-majority"),
         Ordering::Equal if is_usual || !has_candidates => Some("majority"),
         Ordering::Greater | Ordering::Equal | Ordering::Less => None,

@@ -35,12 +35,12 @@ pub(super) struct Identifier {
 #[derive(Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
 pub(super) struct Text {
-    text: Vec<Words>,
+    text: Vec<LanguageString>,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
-struct Words {
+struct LanguageString {
     content: String,
 }
 
@@ -179,7 +179,9 @@ pub(super) struct VoteCounts<'a> {
 impl Text {
     /// The first text.
     pub(super) fn content(&self) -> &str {
-        self.text.first().map_or("", |words| words.content.as_str())
+        self.text
+            .first()
+            .map_or("", |string| string.content.as_str())
     }
 }
 

@@ -84,10 +84,10 @@ const ATTENDEES: &str = "attendees";
 const SATELLITE: &str = "satellite-caucus";
 const POOL: &str = "satellite-pool";
 const CONTEST_DISTRICT: &str = "contest-district";
-const REHEARSAL: &str = "REHEARSAL: ";
+const REHEARSAL_PREFIX: &str = "REHEARSAL: ";
 
 /// The columns that have a special name as an `OtherType`. All others use their id.
-const NAMES: [(ColumnId, &str); 4] = [
+const OTHER_TYPE_NAMES: [(ColumnId, &str); 4] = [
     (ColumnId::FIRST, "first-alignment"),
     (ColumnId::FINAL, "final-alignment"),
     (ColumnId::DELEGATES, "county-delegates"),
@@ -96,12 +96,14 @@ const NAMES: [(ColumnId, &str); 4] = [
 
 /// The name of a column as an `OtherType`.
 fn other_type(column: &ColumnId) -> &str {
-    let named = NAMES.iter().find(|(named, _)| named == column);
-    named.map_or(column.as_str(), |(_, name)| name)
+    let entry = OTHER_TYPE_NAMES.iter().find(|(id, _)| id == column);
+    entry.map_or(column.as_str(), |(_, name)| name)
 }
 
 /// The column that an `OtherType` names.
 fn column_of(other_type: &str) -> Option<ColumnId> {
-    let named = NAMES.iter().find(|(_, name)| *name == other_type);
-    named.map_or_else(|| ColumnId::parse(other_type), |(column, _)| Some(*column))
+    let entry = OTHER_TYPE_NAMES
+        .iter()
+        .find(|(_, name)| *name == other_type);
+    entry.map_or_else(|| ColumnId::parse(other_type), |(column, _)| Some(*column))
 }

@@ -6,10 +6,10 @@ use caucus::{Basis, ColumnId};
 use super::file::{Contest, Election, File, GpUnit, Selection, Status, identifier_value};
 use super::{BALLOTS, CONTEST_DISTRICT, EARLY, REGISTERED, REJECTED};
 use super::{
-    ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL, SATELLITE, SEQ, column_of,
+    ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL_PREFIX, SATELLITE, SEQ, column_of,
 };
 use crate::Format;
-use crate::facts::{Column, ExpectedFacts, Fact, joined};
+use crate::facts::{Column, ExpectedFacts, Fact, join_words};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId, place_of};
 use crate::publication::Mark;
@@ -18,20 +18,20 @@ use crate::publication::Mark;
 pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
     let file: File<'_> = serde_json::from_slice(bytes)
         .map_err(|error| ExportFault::unreadable(Format::Nist, &error))?;
-    let checker = NistFacts(expected);
-    checker.whole(&file)?;
+    let checker = FactChecker(expected);
+    checker.check_header(&file)?;
     for gp_unit in &file.gp_unit {
-        checker.gp_unit(gp_unit)?;
+        checker.check_gp_unit(gp_unit)?;
     }
     for election in &file.election {
-        checker.election(election)?;
+        checker.check_election(election)?;
     }
     Ok(())
 }
 
 fn unexpected(written: &str) -> ExportFault {
     let written = written.to_owned();
-    ExportFault::whole(Format::Nist, Difference::Stranger { written })
+    ExportFault::of_file(Format::Nist, Difference::Stranger { written })
 }
 
 /// The place that an id of a `GpUnit` names.
@@ -47,71 +47,71 @@ fn group_of(id: &str) -> Result<&str, ExportFault> {
     id.strip_prefix("cand-").ok_or_else(|| unexpected(id))
 }
 
-struct NistFacts<'e, 'a>(&'e ExpectedFacts<'a>);
+struct FactChecker<'e, 'a>(&'e ExpectedFacts<'a>);
 
-impl NistFacts<'_, '_> {
-    fn fact(&self, place: PlaceId<'_>, fact: Fact, text: &str) -> Result<(), ExportFault> {
+impl FactChecker<'_, '_> {
+    fn check(&self, place: PlaceId<'_>, fact: Fact, text: &str) -> Result<(), ExportFault> {
         self.0.check_fact(place, Column::Fact(fact), text)
     }
 
-    fn optional_fact(
+    fn check_optional(
         &self,
         place: PlaceId<'_>,
         fact: Fact,
         value: Option<impl ToString>,
     ) -> Result<(), ExportFault> {
-        value.map_or(Ok(()), |value| self.fact(place, fact, &value.to_string()))
+        value.map_or(Ok(()), |value| self.check(place, fact, &value.to_string()))
     }
 
-    fn whole(&self, file: &File<'_>) -> Result<(), ExportFault> {
+    fn check_header(&self, file: &File<'_>) -> Result<(), ExportFault> {
         let whole = PlaceId::WHOLE;
         let program = file.vendor_application_id.split_once(" rules-sha256=");
         let (build, rules) = program.ok_or_else(|| unexpected(&file.vendor_application_id))?;
-        self.fact(whole, Fact::Build, build)?;
-        self.fact(whole, Fact::RulesHash, rules)?;
-        self.fact(whole, Fact::Generated, &file.generated_date)?;
-        let (mode, issuer) = match (file.issuer.strip_prefix(REHEARSAL), file.is_test) {
+        self.check(whole, Fact::Build, build)?;
+        self.check(whole, Fact::RulesHash, rules)?;
+        self.check(whole, Fact::Generated, &file.generated_date)?;
+        let (mode, issuer) = match (file.issuer.strip_prefix(REHEARSAL_PREFIX), file.is_test) {
             (None, Some(false)) => ("live", file.issuer.as_str()),
             (Some(issuer), Some(true)) => ("rehearsal", issuer),
             (None, Some(true) | None) | (Some(_), Some(false) | None) => {
                 return Err(unexpected(&file.issuer));
             }
         };
-        self.fact(whole, Fact::Mode, mode)?;
-        self.fact(whole, Fact::Issuer, issuer)?;
+        self.check(whole, Fact::Mode, mode)?;
+        self.check(whole, Fact::Issuer, issuer)?;
         let identifier_value = |kind| identifier_value(&file.external_identifier, kind);
-        self.optional_fact(whole, Fact::LogSize, identifier_value(LOG_SIZE))?;
-        self.optional_fact(whole, Fact::LogRoot, identifier_value(LOG_ROOT))
+        self.check_optional(whole, Fact::LogSize, identifier_value(LOG_SIZE))?;
+        self.check_optional(whole, Fact::LogRoot, identifier_value(LOG_ROOT))
     }
 
-    fn gp_unit(&self, gp_unit: &GpUnit) -> Result<(), ExportFault> {
+    fn check_gp_unit(&self, gp_unit: &GpUnit) -> Result<(), ExportFault> {
         if let Some(contest) = gp_unit.id.strip_prefix(CONTEST_PREFIX) {
-            return self.district(Level::Contest.with_id(contest), gp_unit);
+            return self.check_district(Level::Contest.with_id(contest), gp_unit);
         }
         let place = parse_gp_id(&gp_unit.id)?;
-        self.fact(place, Fact::Name, gp_unit.name.content())?;
+        self.check(place, Fact::Name, gp_unit.name.content())?;
         let level = match (gp_unit.r#type.as_str(), gp_unit.other_type.as_str()) {
             ("congressional", "") => "district",
             ("other", SATELLITE) => "satellite",
             ("other", POOL) => "pool",
             (word, "") | (_, word) => word,
         };
-        self.fact(place, Fact::Level, level)?;
+        self.check(place, Fact::Level, level)?;
         for part in &gp_unit.composing_gp_unit_ids {
             // The state has no id that its parts could refer to.
             if place != PlaceId::STATE {
-                self.fact(parse_gp_id(part)?, Fact::Within, place.id)?;
+                self.check(parse_gp_id(part)?, Fact::Within, place.id)?;
             }
         }
         if place.level == Level::Unit {
-            return self.unit(place, gp_unit);
+            return self.check_unit(place, gp_unit);
         }
-        self.optional_fact(place, Fact::Units, gp_unit.total_sub_units)?;
-        self.optional_fact(place, Fact::Reported, gp_unit.sub_units_reported)
+        self.check_optional(place, Fact::Units, gp_unit.total_sub_units)?;
+        self.check_optional(place, Fact::Reported, gp_unit.sub_units_reported)
     }
 
     /// The district of a contest. The checker compares its numbers of units with its parts.
-    fn district(&self, contest: PlaceId<'_>, gp_unit: &GpUnit) -> Result<(), ExportFault> {
+    fn check_district(&self, contest: PlaceId<'_>, gp_unit: &GpUnit) -> Result<(), ExportFault> {
         if gp_unit.other_type != CONTEST_DISTRICT {
             return Err(unexpected(&gp_unit.other_type));
         }
@@ -120,21 +120,21 @@ impl NistFacts<'_, '_> {
             .check_repeated(contest, Column::Fact(Fact::Name), name)?;
         let units = gp_unit.composing_gp_unit_ids.iter();
         let units = units.map(|id| id.strip_prefix("gp-unit-").ok_or_else(|| unexpected(id)));
-        let units = joined(units.collect::<Result<Vec<_>, _>>()?);
-        self.fact(contest, Fact::ContestUnits, &units)
+        let units = join_words(units.collect::<Result<Vec<_>, _>>()?);
+        self.check(contest, Fact::ContestUnits, &units)
     }
 
-    fn unit(&self, place: PlaceId<'_>, gp_unit: &GpUnit) -> Result<(), ExportFault> {
+    fn check_unit(&self, place: PlaceId<'_>, gp_unit: &GpUnit) -> Result<(), ExportFault> {
         let identifier_value = |kind| identifier_value(&gp_unit.external_identifier, kind);
-        self.optional_fact(place, Fact::LeafHash, identifier_value(RECEIPT))?;
-        self.optional_fact(place, Fact::Leaf, identifier_value(LEAF))?;
-        self.optional_fact(place, Fact::Seq, identifier_value(SEQ))?;
+        self.check_optional(place, Fact::LeafHash, identifier_value(RECEIPT))?;
+        self.check_optional(place, Fact::Leaf, identifier_value(LEAF))?;
+        self.check_optional(place, Fact::Seq, identifier_value(SEQ))?;
         let statuses = Statuses(&gp_unit.count_status);
-        self.fact(place, Fact::Published, statuses.published())?;
-        self.fact(place, Fact::Standing, statuses.standing())?;
+        self.check(place, Fact::Published, statuses.published())?;
+        self.check(place, Fact::Standing, statuses.standing())?;
         let marks = Mark::ALL.into_iter();
-        let marks = joined(marks.filter(|mark| statuses.status_of(mark.as_str()).is_some()));
-        self.optional_fact(
+        let marks = join_words(marks.filter(|mark| statuses.status_of(mark.as_str()).is_some()));
+        self.check_optional(
             place,
             Fact::Marks,
             Some(marks).filter(|marks| !marks.is_empty()),
@@ -151,26 +151,26 @@ impl NistFacts<'_, '_> {
         Ok(())
     }
 
-    fn election(&self, election: &Election<'_>) -> Result<(), ExportFault> {
+    fn check_election(&self, election: &Election<'_>) -> Result<(), ExportFault> {
         let whole = PlaceId::WHOLE;
-        self.fact(whole, Fact::Title, election.name.content())?;
-        self.fact(whole, Fact::Day, &election.start_date)?;
+        self.check(whole, Fact::Title, election.name.content())?;
+        self.check(whole, Fact::Day, &election.start_date)?;
         self.0
             .check_repeated(whole, Column::Fact(Fact::Day), &election.end_date)?;
-        self.optional_fact(
+        self.check_optional(
             whole,
             Fact::Election,
             identifier_value(&election.external_identifier, ELECTION),
         )?;
         for candidate in &election.candidate {
             let group = Level::Group.with_id(group_of(&candidate.id)?);
-            self.fact(group, Fact::Name, candidate.ballot_name.content())?;
-            self.optional_fact(
+            self.check(group, Fact::Name, candidate.ballot_name.content())?;
+            self.check_optional(
                 group,
                 Fact::Candidacy,
                 candidate.pre_election_status.as_deref(),
             )?;
-            self.optional_fact(
+            self.check_optional(
                 group,
                 Fact::Winner,
                 candidate.post_election_status.as_deref(),
@@ -201,32 +201,35 @@ impl NistFacts<'_, '_> {
         for contest in &election.contest {
             // The only contest of an election has no facts of its own.
             if election.contest.len() > 1 {
-                self.heading(contest)?;
+                self.check_heading(contest)?;
             }
-            self.contest(contest)?;
+            self.check_contest(contest)?;
         }
         Ok(())
     }
 
-    fn heading(&self, contest: &Contest<'_>) -> Result<(), ExportFault> {
+    fn check_heading(&self, contest: &Contest<'_>) -> Result<(), ExportFault> {
         let id = contest.id.strip_prefix("contest-");
         let place = Level::Contest.with_id(id.ok_or_else(|| unexpected(&contest.id))?);
         self.0
             .check_repeated(place, Column::Fact(Fact::Name), &contest.name)?;
-        self.optional_fact(place, Fact::Units, contest.total_sub_units)?;
-        self.optional_fact(place, Fact::Reported, contest.sub_units_reported)?;
+        self.check_optional(place, Fact::Units, contest.total_sub_units)?;
+        self.check_optional(place, Fact::Reported, contest.sub_units_reported)?;
         let district = contest.election_district_id.as_str();
         if district != "gp-state" && district.strip_prefix(CONTEST_PREFIX) != Some(place.id) {
             return Err(unexpected(district));
         }
-        let is_own = |selection: &&Selection<'_>| {
+        let is_in_contest = |selection: &&Selection<'_>| {
             let group = selection.id.strip_prefix("sel-");
-            let named = group.and_then(|group| group.split_once('.'));
+            let id_parts = group.and_then(|group| group.split_once('.'));
             let mut candidates = selection.candidate_ids.iter();
-            named.is_some_and(|(contest, _)| contest == place.id)
+            id_parts.is_some_and(|(contest, _)| contest == place.id)
                 && candidates.all(|id| id.strip_prefix("cand-") == group)
         };
-        let misplaced = contest.contest_selection.iter().find(|it| !is_own(it));
+        let misplaced = contest
+            .contest_selection
+            .iter()
+            .find(|it| !is_in_contest(it));
         misplaced.map_or(Ok(()), |selection| Err(unexpected(&selection.id)))
     }
 
@@ -240,14 +243,14 @@ impl NistFacts<'_, '_> {
         ) {
             ([candidate], None, _) => group_of(candidate),
             ([], Some(answer), Some(group)) => {
-                self.fact(Level::Group.with_id(group), Fact::Name, answer.content())?;
+                self.check(Level::Group.with_id(group), Fact::Name, answer.content())?;
                 Ok(group)
             }
             _ => Err(unexpected(&selection.id)),
         }
     }
 
-    fn contest(&self, contest: &Contest<'_>) -> Result<(), ExportFault> {
+    fn check_contest(&self, contest: &Contest<'_>) -> Result<(), ExportFault> {
         for selection in &contest.contest_selection {
             let group = self.group(selection)?;
             for cell in &selection.vote_counts {

@@ -6,8 +6,8 @@ use super::EARLY;
 use super::output::{OutputIdentifier, OutputString, OutputText};
 use crate::place::PlaceId;
 
-pub(super) const STATE: &str = "gp-state";
-pub(super) const PARTY: &str = "party";
+pub(super) const STATE_ID: &str = "gp-state";
+pub(super) const PARTY_ID: &str = "party";
 
 pub(super) fn identifier<'a>(kind: &'static str, value: &'a str) -> OutputIdentifier<'a> {
     OutputIdentifier {
@@ -18,17 +18,17 @@ pub(super) fn identifier<'a>(kind: &'static str, value: &'a str) -> OutputIdenti
 }
 
 pub(super) fn text<'a>(content: impl Into<Cow<'a, str>>) -> OutputText<'a> {
-    let words = OutputString {
+    let string = OutputString {
         content: content.into(),
         language: "en",
     };
-    OutputText { text: [words] }
+    OutputText { text: [string] }
 }
 
 /// An id that is also valid in the standard's XML, because it begins with a letter.
 pub(super) fn gp_id(place: PlaceId<'_>) -> String {
     match place.id {
-        "" => STATE.to_owned(),
+        "" => STATE_ID.to_owned(),
         id => format!("gp-{}-{id}", place.level),
     }
 }

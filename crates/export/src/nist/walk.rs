@@ -17,7 +17,7 @@ pub(super) struct Walk<'a> {
     /// References, in the order of the document.
     pub(super) references: Vec<Reference<'a>>,
     /// Objects whose `Other…` field does not match, by class and field.
-    pub(super) others: Vec<(String, OtherMismatch)>,
+    pub(super) other_mismatches: Vec<(String, OtherMismatch)>,
     /// Names that are repeated in one object.
     pub(super) repeated_names: Vec<String>,
 }
@@ -29,7 +29,7 @@ pub(super) struct Reference<'a> {
     /// The field.
     pub(super) field: Cow<'a, str>,
     /// The id that it points to.
-    pub(super) to: Cow<'a, str>,
+    pub(super) target: Cow<'a, str>,
 }
 
 /// Why an `Other…` field does not match.
@@ -42,13 +42,13 @@ pub(super) enum OtherMismatch {
 }
 
 /// The fields that an `Other…` field can explain.
-const OTHERS: [(&str, &str); 2] = [
+const OTHER_FIELDS: [(&str, &str); 2] = [
     ("Type", "OtherType"),
     ("VoteVariation", "OtherVoteVariation"),
 ];
 
 /// The classes to which a field of this name refers. `None` if it is not a reference.
-pub(super) fn refers_to(field: &str) -> Option<&'static [&'static str]> {
+pub(super) fn target_classes(field: &str) -> Option<&'static [&'static str]> {
     Some(match field {
         "ComposingGpUnitIds" | "GpUnitId" | "GpUnitIds" | "PartyScopeGpUnitIds" => {
             &["ReportingUnit", "ReportingDevice"]
@@ -84,7 +84,7 @@ pub(super) fn refers_to(field: &str) -> Option<&'static [&'static str]> {
 pub(super) fn walk(bytes: &[u8]) -> Result<Walk<'_>, serde_json::Error> {
     let mut walk = Walk::default();
     let mut document = serde_json::Deserializer::from_slice(bytes);
-    Node(&mut walk).deserialize(&mut document)?;
+    ValueVisitor(&mut walk).deserialize(&mut document)?;
     document.end()?;
     Ok(walk)
 }
@@ -96,9 +96,9 @@ enum ChildContent<'a> {
     Texts(Vec<Cow<'a, str>>),
 }
 
-struct Node<'w, 'a>(&'w mut Walk<'a>);
+struct ValueVisitor<'w, 'a>(&'w mut Walk<'a>);
 
-impl<'a> DeserializeSeed<'a> for Node<'_, 'a> {
+impl<'a> DeserializeSeed<'a> for ValueVisitor<'_, 'a> {
     type Value = ChildContent<'a>;
 
     fn deserialize<D: Deserializer<'a>>(
@@ -109,7 +109,7 @@ impl<'a> DeserializeSeed<'a> for Node<'_, 'a> {
     }
 }
 
-impl<'a> Visitor<'a> for Node<'_, 'a> {
+impl<'a> Visitor<'a> for ValueVisitor<'_, 'a> {
     type Value = ChildContent<'a>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -146,7 +146,7 @@ impl<'a> Visitor<'a> for Node<'_, 'a> {
 
     fn visit_seq<A: SeqAccess<'a>>(self, mut list: A) -> Result<ChildContent<'a>, A::Error> {
         let mut texts = Vec::new();
-        while let Some(item) = list.next_element_seed(Node(self.0))? {
+        while let Some(item) = list.next_element_seed(ValueVisitor(self.0))? {
             match item {
                 ChildContent::Text(text) => texts.push(text),
                 ChildContent::Nothing | ChildContent::Texts(_) => {}
@@ -157,20 +157,20 @@ impl<'a> Visitor<'a> for Node<'_, 'a> {
 
     fn visit_map<A: MapAccess<'a>>(self, mut map: A) -> Result<ChildContent<'a>, A::Error> {
         let mut fields: Vec<(Cow<'a, str>, ChildContent<'a>)> = Vec::new();
-        while let Some(ChildContent::Text(name)) = map.next_key_seed(Node(self.0))? {
-            let value = map.next_value_seed(Node(self.0))?;
+        while let Some(ChildContent::Text(name)) = map.next_key_seed(ValueVisitor(self.0))? {
+            let value = map.next_value_seed(ValueVisitor(self.0))?;
             if fields.iter().any(|(other, _)| *other == name) {
                 self.0.repeated_names.push(name.to_string());
             }
             fields.push((name, value));
         }
-        self.0.object(fields);
+        self.0.add_object(fields);
         Ok(ChildContent::Nothing)
     }
 }
 
 impl<'a> Walk<'a> {
-    fn object(&mut self, fields: Vec<(Cow<'a, str>, ChildContent<'a>)>) {
+    fn add_object(&mut self, fields: Vec<(Cow<'a, str>, ChildContent<'a>)>) {
         let text = |name: &str| {
             fields.iter().find_map(|(field, value)| match value {
                 ChildContent::Text(text) if field == name => Some(text.clone()),
@@ -184,7 +184,7 @@ impl<'a> Walk<'a> {
                 Cow::Owned(class.trim_start_matches("ElectionResults.").to_owned())
             }
         };
-        for (field, other) in OTHERS {
+        for (field, other) in OTHER_FIELDS {
             let mismatch = match (text(field).as_deref(), text(other)) {
                 (Some("other"), None) => Some(OtherMismatch::Missing),
                 (Some("other"), Some(what)) if what.trim().is_empty() => {
@@ -193,14 +193,14 @@ impl<'a> Walk<'a> {
                 (Some("other"), Some(_)) | (_, None) => None,
                 (_, Some(_)) => Some(OtherMismatch::Unexpected),
             };
-            self.others
+            self.other_mismatches
                 .extend(mismatch.map(|mismatch| (format!("{class}.{other}"), mismatch)));
         }
         if let Some(id) = text("@id") {
             self.ids.push((id, class.clone()));
         }
         for (field, value) in fields {
-            if refers_to(&field).is_none() {
+            if target_classes(&field).is_none() {
                 continue;
             }
             let targets = match value {
@@ -209,10 +209,10 @@ impl<'a> Walk<'a> {
                 ChildContent::Texts(texts) => texts,
             };
             self.references
-                .extend(targets.into_iter().map(|to| Reference {
+                .extend(targets.into_iter().map(|target| Reference {
                     class: class.clone(),
                     field: field.clone(),
-                    to,
+                    target,
                 }));
         }
     }

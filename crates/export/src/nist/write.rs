@@ -11,10 +11,10 @@ use super::output::{
     OutputBallotCounts, OutputElection, OutputGpUnit, OutputIdentifier, OutputReport, OutputStatus,
     Party,
 };
-use super::values::{PARTY, STATE, count_type, gp_id, identifier, text};
+use super::values::{PARTY_ID, STATE_ID, count_type, gp_id, identifier, text};
 use super::{BALLOTS, REGISTERED, REJECTED};
 use super::{
-    ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL, SATELLITE, SEQ, other_type,
+    ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL_PREFIX, SATELLITE, SEQ, other_type,
 };
 use crate::Official;
 use crate::areas::{Area, areas, places_of};
@@ -28,11 +28,11 @@ pub(crate) fn write(
     supplement: &Supplement,
 ) -> Result<Vec<u8>, serde_json::Error> {
     let (areas, contests) = (areas(publication), Contest::all(publication));
-    let whole = areas.first().map(|area| area.counts).unwrap_or_default();
+    let state_counts = areas.first().map(|area| area.counts).unwrap_or_default();
     let registered = BTreeMap::from_iter(room_numbers(publication, &areas, REGISTERED));
     let (prefix, test_type) = match publication.mode {
         Mode::Live => ("", None),
-        Mode::Rehearsal => (REHEARSAL, Some("rehearsal")),
+        Mode::Rehearsal => (REHEARSAL_PREFIX, Some("rehearsal")),
     };
     let units = publication.unit_rows();
     let units = units.map(|(roster_unit, row)| unit(&publication.rules, roster_unit, row));
@@ -44,7 +44,7 @@ pub(crate) fn write(
         issuer_abbreviation: &publication.issuer.abbreviation,
         sequence_start: 1,
         sequence_end: 1,
-        status: status(publication, whole.reported == whole.units),
+        status: status(publication, state_counts.reported == state_counts.units),
         vendor_application_id: format!(
             "{} rules-sha256={}",
             publication.build,
@@ -68,7 +68,7 @@ pub(crate) fn write(
             })
             .collect(),
         party: [Party {
-            id: PARTY,
+            id: PARTY_ID,
             name: text(&publication.issuer.name),
         }],
         election: [election(publication, supplement, &areas, &contests)],
@@ -76,13 +76,13 @@ pub(crate) fn write(
     serde_json::to_vec(&report)
 }
 
-fn status(publication: &Publication, complete: bool) -> &'static str {
+fn status(publication: &Publication, is_complete: bool) -> &'static str {
     match publication.official() {
         Official::Certified => return "certified",
         Official::Corrected => return "correction",
         Official::Unofficial | Official::Withheld => {}
     }
-    if !complete {
+    if !is_complete {
         "unofficial-partial"
     } else if count_marked(publication, Mark::Recounted) > 0 {
         "recount"
@@ -120,9 +120,14 @@ fn notes(publication: &Publication) -> String {
 
 /// The standard has no field for whether a question has passed, or for a seat that is not filled.
 fn outcomes(rules: &Rules, supplement: &Supplement) -> String {
-    let lines = rules.parts().filter_map(|part| {
-        let name = part.contest().map_or_else(|| part.title(), |it| &it.name);
-        Some(format!("\n{name}: {}", supplement.outcome(part)?.text()))
+    let lines = rules.parts().filter_map(|contest_rules| {
+        let name = contest_rules
+            .contest()
+            .map_or_else(|| contest_rules.title(), |it| &it.name);
+        Some(format!(
+            "\n{name}: {}",
+            supplement.outcome(contest_rules)?.text()
+        ))
     });
     lines.collect()
 }
@@ -150,10 +155,10 @@ fn area_unit<'a>(
     let (r#type, other_type, identifiers) = match place.level {
         Level::District => ("congressional", None, id("state-level")),
         Level::County => {
-            let is_code = place.id.len() == 5 && place.id.bytes().all(|byte| byte.is_ascii_digit());
-            let mut ids = id(if is_code { "fips" } else { "state-level" });
+            let is_fips = place.id.len() == 5 && place.id.bytes().all(|byte| byte.is_ascii_digit());
+            let mut ids = id(if is_fips { "fips" } else { "state-level" });
             ids.extend(
-                fips.filter(|_| !is_code)
+                fips.filter(|_| !is_fips)
                     .map(|code| identifier("fips", code)),
             );
             ("county", None, ids)
@@ -269,14 +274,14 @@ fn election<'a>(
         end_date: day,
         r#type: "other",
         other_type: "caucus",
-        election_scope_id: STATE,
+        election_scope_id: STATE_ID,
         external_identifier: [other_identifier(ELECTION, publication.election.as_str())],
         candidate: contests
             .iter()
             .flat_map(|it| it.candidates(supplement))
             .collect(),
         ballot_counts: ballots(publication, areas),
-        contest: contests.iter().map(|it| it.output(areas)).collect(),
+        contest: contests.iter().map(|it| it.to_output(areas)).collect(),
     }
 }
 
@@ -300,11 +305,11 @@ fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBallotCou
             ballots_rejected: rejected,
         });
     let room = publication.rules.form().room().iter();
-    let others = room.map(|column| column.id.as_str());
-    let others = others.filter(|name| ![BALLOTS, REJECTED, REGISTERED].contains(name));
-    let others = others.map(|name| (name.to_owned(), numbers(name)));
-    let others = others.chain(contest_numbers(publication, areas));
-    let others = others.flat_map(|(name, numbers)| {
+    let other_counts = room.map(|column| column.id.as_str());
+    let other_counts = other_counts.filter(|name| ![BALLOTS, REJECTED, REGISTERED].contains(name));
+    let other_counts = other_counts.map(|name| (name.to_owned(), numbers(name)));
+    let other_counts = other_counts.chain(contest_numbers(publication, areas));
+    let other_counts = other_counts.flat_map(|(name, numbers)| {
         let is_rejected = name.split_once('.').is_some_and(|(_, it)| it == REJECTED);
         numbers.into_iter().map(move |(gp_unit_id, number)| {
             let (r#type, other_type) = count_type(&name);
@@ -317,7 +322,7 @@ fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBallotCou
             }
         })
     });
-    totals.chain(others).collect()
+    totals.chain(other_counts).collect()
 }
 
 /// The numbers that each contest has, under names such as `governor.rejected`.
@@ -326,14 +331,14 @@ fn contest_numbers(
     areas: &[Area<'_>],
 ) -> Vec<(String, Vec<(String, u64)>)> {
     let rules = &publication.rules;
-    let mut all = Vec::new();
+    let mut named_numbers = Vec::new();
     for contest in rules.parts().filter_map(Rules::contest) {
         for column in rules.numbers_in_row(&contest.id.row()) {
             let numbers = cell_numbers(publication, areas, &Cell::of(column.id, &contest.id.row()));
-            all.push((format!("{}.{}", contest.id, column.id), numbers));
+            named_numbers.push((format!("{}.{}", contest.id, column.id), numbers));
         }
     }
-    all
+    named_numbers
 }
 
 /// A number of the room for areas and units, by their ids. Empty if the form does not have it.

@@ -12,10 +12,10 @@ use ledger::{Fault, Tables, View};
 use merkle::{LeafIndex, TreeSize};
 
 /// The number of colours that readers can tell apart. Other groups are grey.
-const COLOURS: usize = 8;
+const MAX_COLOURS: usize = 8;
 
 /// The number of leaders that get a colour: as many as the first screen shows.
-const LEADERS: usize = 5;
+const MAX_LEADERS: usize = 5;
 
 /// Until this many reports are in, chance decides the lower places, so only [`EARLY_LEADERS`] get a colour.
 const EARLY_REPORTS: u64 = 20;
@@ -33,7 +33,7 @@ pub struct Colours {
 #[derive(Debug, Clone, Default)]
 struct Palette {
     reports: u64,
-    people: BTreeMap<GroupId, u64>,
+    votes: BTreeMap<GroupId, u64>,
     /// With the ids that reports use.
     assigned: Vec<GroupId>,
 }
@@ -52,7 +52,7 @@ impl Colours {
                     && !change.unit.is_canary()
                     && let Some(sheet) = view.figures_of(&head)?
                 {
-                    self.count(&rules, &sheet);
+                    self.add_sheet(&rules, &sheet);
                 }
             }
             self.size = TreeSize::new(self.size.get().saturating_add(1));
@@ -71,37 +71,39 @@ impl Colours {
         })
     }
 
-    fn has_free_colour(&self, part: &Rules) -> bool {
-        let palette = self.palettes.get(&part.contest().map(|it| it.id));
-        palette.map_or(0, |it| it.assigned.len()) < COLOURS.min(part.groups().len())
+    fn has_free_colour(&self, contest_rules: &Rules) -> bool {
+        let palette = self.palettes.get(&contest_rules.contest().map(|it| it.id));
+        palette.map_or(0, |it| it.assigned.len()) < MAX_COLOURS.min(contest_rules.groups().len())
     }
 
-    fn count(&mut self, rules: &Rules, sheet: &Worksheet) {
-        for part in rules.parts() {
-            if let Some(own) = sheet.part(part) {
-                let palette = self.palettes.entry(part.contest().map(|it| it.id));
-                palette.or_default().count(part, &own);
+    fn add_sheet(&mut self, rules: &Rules, sheet: &Worksheet) {
+        for contest_rules in rules.parts() {
+            if let Some(contest_sheet) = sheet.part(contest_rules) {
+                let palette = self.palettes.entry(contest_rules.contest().map(|it| it.id));
+                palette
+                    .or_default()
+                    .add_sheet(contest_rules, &contest_sheet);
             }
         }
     }
 }
 
 impl Palette {
-    fn count(&mut self, rules: &Rules, sheet: &Worksheet) {
-        let award = rules.award().map(|award| &award.reads().last);
-        let columns = award.unwrap_or_else(|| rules.form().result());
+    fn add_sheet(&mut self, rules: &Rules, sheet: &Worksheet) {
+        let final_columns = rules.award().map(|award| &award.reads().last);
+        let columns = final_columns.unwrap_or_else(|| rules.form().result());
         for group in rules.groups().iter().filter(|it| it.id.can_lead()) {
-            let people = self.people.entry(group.id.clone()).or_default();
-            *people = people.saturating_add(sheet.of_group(columns, &group.id));
+            let votes = self.votes.entry(group.id.clone()).or_default();
+            *votes = votes.saturating_add(sheet.of_group(columns, &group.id));
         }
         self.reports = self.reports.saturating_add(1);
-        let is_early = self.reports < EARLY_REPORTS && self.people.len() > COLOURS;
-        let leaders = if is_early { EARLY_LEADERS } else { LEADERS };
-        let mut ranked: Vec<_> = self.people.iter().filter(|(_, it)| **it > 0).collect();
-        ranked.sort_by_key(|(_, people)| Reverse(**people));
+        let is_early = self.reports < EARLY_REPORTS && self.votes.len() > MAX_COLOURS;
+        let leaders = if is_early { EARLY_LEADERS } else { MAX_LEADERS };
+        let mut ranked: Vec<_> = self.votes.iter().filter(|(_, it)| **it > 0).collect();
+        ranked.sort_by_key(|(_, votes)| Reverse(**votes));
         for (group, _) in ranked.into_iter().take(leaders) {
             let group = rules.whole_group(group);
-            if self.assigned.len() < COLOURS && !self.assigned.contains(&group) {
+            if self.assigned.len() < MAX_COLOURS && !self.assigned.contains(&group) {
                 self.assigned.push(group);
             }
         }

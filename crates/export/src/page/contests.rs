@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::colours::Colours;
 use super::headline::Headline;
-use super::sets::digits;
+use super::sets::scaled;
 use crate::{Announcement, Shown, Summary, precincts};
 
 /// The contests of an election.
@@ -87,7 +87,7 @@ pub(super) fn list<T: Tables>(
     if !rules.has_contests() {
         return Ok(Vec::new());
     }
-    let mut listed = Vec::new();
+    let mut contests = Vec::new();
     for view in view.contests()? {
         let summary = Summary::of(&view, Shown::Released, units)?;
         let withdrawn = view.withdrawn_groups()?;
@@ -99,33 +99,33 @@ pub(super) fn list<T: Tables>(
         if contest.released_precincts > 0 {
             contest.headline.announcement = Announcement::read(&view, &summary)?;
         }
-        listed.push(contest);
+        contests.push(contest);
     }
-    Ok(listed)
+    Ok(contests)
 }
 
 impl ListedContest {
     fn new(summary: &Summary, withdrawn: &[GroupId], colours: &Colours) -> Option<Self> {
-        let (part, progress) = (summary.rules(), summary.progress());
-        let heading = part.contest()?;
+        let (rules, progress) = (summary.rules(), summary.progress());
+        let heading = rules.contest()?;
         let ranking = summary.ranking();
-        let ranking = ranking.or_else(|| Ranking::of(part, &[], withdrawn))?;
+        let ranking = ranking.or_else(|| Ranking::of(rules, &[], withdrawn))?;
         // Colours follow from all reports, and would tell who leads before anything is published.
         let is_shown = progress.included() > 0;
         let candidates = ranking.lines().iter().map(|line| Candidate {
             id: line.group.to_string(),
             name: line.name.clone(),
-            votes: digits(&line.total, 0),
+            votes: scaled(&line.total, 0),
             withdrawn: line.withdrawn,
-            colour: (colours.of(&part.whole_group(&line.group))).filter(|_| is_shown),
+            colour: (colours.of(&rules.whole_group(&line.group))).filter(|_| is_shown),
         });
-        let first = ranking.first().0.iter().map(|it| it.group.to_string());
-        let mut leaders: Vec<String> = first.collect();
-        let headline = is_shown.then(|| Headline::new(part, &ranking));
+        let leader_ids = ranking.first().0.iter().map(|it| it.group.to_string());
+        let mut leaders: Vec<String> = leader_ids.collect();
+        let headline = is_shown.then(|| Headline::new(rules, &ranking));
         Some(Self {
             id: heading.id.to_string(),
             name: heading.name.clone(),
-            question: part.is_question(),
+            question: rules.is_question(),
             precincts: progress.units,
             released_precincts: progress.included(),
             impossible: progress.impossible,
@@ -147,8 +147,8 @@ pub(super) fn concerns_contest<'c>(
     contest: ContestId,
     cells: impl Iterator<Item = &'c Cell>,
 ) -> bool {
-    let mut owners = cells
+    let mut contests = cells
         .map(|cell| ContestId::split(cell.group.as_ref()?))
         .peekable();
-    owners.peek().is_none() || owners.any(|owner| owner.is_none_or(|(id, _)| id == contest))
+    contests.peek().is_none() || contests.any(|entry| entry.is_none_or(|(id, _)| id == contest))
 }

@@ -137,17 +137,17 @@ impl CorrectionLog {
         limit: usize,
     ) -> Result<Corrections, Fault> {
         let roster = view.shared_roster()?;
-        let mut relevant = Vec::new();
+        let mut listed = Vec::new();
         for change in self.0.iter().rev().take(MAX_CHANGES) {
             if change.concerns(view, roster.as_deref())? {
-                relevant.push(change);
+                listed.push(change);
             }
         }
-        let changes = relevant.iter().take(limit);
+        let changes = listed.iter().take(limit);
         let changes = changes.filter_map(|change| Some(change.to_public(view, roster.as_ref()?)));
         Ok(Corrections {
             tree_size: view.tree_size()?.get(),
-            total: relevant.len(),
+            total: listed.len(),
             changes: changes.collect::<Result<_, _>>()?,
             edits: edits::read(view)?,
         })
@@ -176,11 +176,11 @@ impl FigureChange {
     }
 
     fn to_public<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<Change, Fault> {
-        let closed = match roster.unit(&self.unit) {
+        let closed_unit = match roster.unit(&self.unit) {
             Some(_) => None,
             None => view.unit(&self.unit)?.map(|it| it.unit),
         };
-        let unit = roster.unit(&self.unit).or(closed.as_ref());
+        let unit = roster.unit(&self.unit).or(closed_unit.as_ref());
         let county = unit.and_then(|unit| roster.county(unit.county()?));
         let is_released = view.released(&self.unit)? == Some(Release::Released);
         // A reason may contain figures. The reason for withholding figures is always shown.
@@ -274,9 +274,14 @@ pub(super) fn in_order_of_paper(
     mut differences: Vec<Difference>,
 ) -> Vec<Difference> {
     let mut rows = Vec::new();
-    for part in rules.parts() {
-        rows.extend(part.groups().iter().map(|it| part.whole_group(&it.id)));
-        rows.extend(part.contest().map(|it| it.id.row()));
+    for contest_rules in rules.parts() {
+        rows.extend(
+            contest_rules
+                .groups()
+                .iter()
+                .map(|it| contest_rules.whole_group(&it.id)),
+        );
+        rows.extend(contest_rules.contest().map(|it| it.id.row()));
     }
     let row = |id: &Option<GroupId>| rows.iter().position(|row| Some(row) == id.as_ref());
     // The differences are sorted by column, so they are sorted by group here.

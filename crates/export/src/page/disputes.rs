@@ -186,7 +186,7 @@ impl DisputeLog {
                 let report = change.before.head.map(|head| view.figures_of(&head));
                 let report = report.transpose()?.flatten();
                 let claims = dispute.cells.into_iter().map(|claim| {
-                    let reported = number(report.as_ref(), &claim);
+                    let reported = sheet_value(report.as_ref(), &claim);
                     (claim, reported.unwrap_or_default())
                 });
                 Subject::Dispute(merkle::leaf_hash(&entry), claims.collect())
@@ -216,7 +216,7 @@ impl DisputeLog {
         let mut units = BTreeMap::new();
         for logged in self.acts.iter().rev() {
             let unit = match units.entry(&logged.unit) {
-                Entry::Occupied(known) => known.into_mut(),
+                Entry::Occupied(entry) => entry.into_mut(),
                 Entry::Vacant(new) => new.insert(view.unit(&logged.unit)?),
             };
             let Some(unit) = unit else { continue };
@@ -228,8 +228,8 @@ impl DisputeLog {
             match &logged.subject {
                 Subject::Dispute(hash, claims) => {
                     let claims = claims.iter().filter(|_| !about.withheld);
-                    let named = claims.clone().map(|(claim, _)| &claim.cell);
-                    if contest.is_some_and(|id| !concerns_contest(id, named)) {
+                    let claimed_cells = claims.clone().map(|(claim, _)| &claim.cell);
+                    if contest.is_some_and(|id| !concerns_contest(id, claimed_cells)) {
                         continue;
                     }
                     let cells = claims.map(|claim| DisputedCell::new(&rules, unit, claim));
@@ -311,11 +311,11 @@ impl DisputedCell {
             group: row.unwrap_or_default().to_owned(),
             reported: *reported,
             claimed: claim.claimed,
-            now: number(unit.worksheet.as_ref(), claim),
+            now: sheet_value(unit.worksheet.as_ref(), claim),
         }
     }
 }
 
-fn number(sheet: Option<&Worksheet>, claim: &ClaimedCell) -> Option<u64> {
+fn sheet_value(sheet: Option<&Worksheet>, claim: &ClaimedCell) -> Option<u64> {
     sheet?.get(&claim.cell).copied()
 }

@@ -62,23 +62,24 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
     }
     for (row, leaf) in view.withdrawals()? {
         let contest = contest_of(&rules, &EditSubject::Group(row.clone())).map(|(id, _)| id);
-        let part = contest.map_or(Some(&rules), |id| rules.part(id));
-        let part = part.filter(|_| {
+        let contest_rules = contest.map_or(Some(&rules), |id| rules.part(id));
+        let contest_rules = contest_rules.filter(|_| {
             view.contest()
                 .is_none_or(|selected| Some(selected) == contest)
         });
-        let Some((part, group)) = part.and_then(|it| Some((it, it.group(&it.part_group(&row)?)?)))
+        let Some((contest_rules, group)) =
+            contest_rules.and_then(|it| Some((it, it.group(&it.part_group(&row)?)?)))
         else {
             continue;
         };
-        let signed = view.changes(leaf, 1)?.pop().and_then(|it| it.claimed);
+        let signed_at = view.changes(leaf, 1)?.pop().and_then(|it| it.claimed);
         let reason = view.public_reason_of(leaf)?;
         listed.push(ListedEdit {
             leaf: leaf.get(),
-            time: signed.unwrap_or_default().get(),
+            time: signed_at.unwrap_or_default().get(),
             kind: "withdraw",
             id: Some(row.to_string()),
-            contest_name: part.contest().map(|it| it.name.clone()),
+            contest_name: contest_rules.contest().map(|it| it.name.clone()),
             before: None,
             after: group.name.clone(),
             reason: reason.map(|it| it.to_string()).unwrap_or_default(),

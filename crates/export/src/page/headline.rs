@@ -32,7 +32,7 @@ struct NamedUnit {
 }
 
 impl Headline {
-    pub(super) fn new(part: &Rules, ranking: &Ranking) -> Self {
+    pub(super) fn new(rules: &Rules, ranking: &Ranking) -> Self {
         let sentences = ranking.headline().into_iter().map(Sentence::from);
         let units = ranking.being_checked().iter().map(|unit| NamedUnit {
             id: unit.id.to_string(),
@@ -41,7 +41,7 @@ impl Headline {
         Self {
             sentences: sentences.collect(),
             being_checked: units.collect(),
-            outcome: Outcome::new(part, ranking),
+            outcome: Outcome::new(rules, ranking),
             announcement: None,
         }
     }

@@ -3,7 +3,7 @@
 use caucus::{Ranking, ResultRow, Rules};
 use serde::Serialize;
 
-use super::sets::digits;
+use super::sets::scaled;
 
 /// How a contest is won, and who has its seats.
 #[derive(Debug, Clone, Serialize)]
@@ -51,10 +51,10 @@ pub(super) struct Support {
 
 impl Support {
     /// `None` unless the contest is a question with a threshold, and the county has votes.
-    pub(super) fn new(part: &Rules, rows: &[ResultRow]) -> Option<Self> {
-        let ranking = Ranking::of(part, rows, &[])?;
+    pub(super) fn new(rules: &Rules, rows: &[ResultRow]) -> Option<Self> {
+        let ranking = Ranking::of(rules, rows, &[])?;
         let (answer, threshold) = (ranking.in_favour()?, ranking.threshold()?);
-        let distance = digits(&answer.total, 0).abs_diff(threshold.votes);
+        let distance = scaled(&answer.total, 0).abs_diff(threshold.votes);
         Some(Self {
             reaches: ranking.winners().passed?,
             share: ranking.share_of_base(answer)?,
@@ -65,19 +65,19 @@ impl Support {
 
 impl Outcome {
     /// `None` if first place is the whole outcome.
-    pub(super) fn new(part: &Rules, ranking: &Ranking) -> Option<Self> {
+    pub(super) fn new(rules: &Rules, ranking: &Ranking) -> Option<Self> {
         let method = ranking.method();
         let threshold = method.needs().zip(ranking.threshold());
         (!method.is_plain()).then(|| Self {
             seats: method.seats(),
             marks: method.marks(),
             lines: ranking.lines().iter().map(|it| it.seat.as_str()).collect(),
-            threshold: threshold.map(|(needs, needed)| Threshold {
-                inclusive: needs.is_inclusive,
-                share: needs.share.to_string(),
-                of: part.base_name(),
-                base: needed.base,
-                votes: needed.votes,
+            threshold: threshold.map(|(rule, threshold)| Threshold {
+                inclusive: rule.is_inclusive,
+                share: rule.share.to_string(),
+                of: rules.base_name(),
+                base: threshold.base,
+                votes: threshold.votes,
                 answer: ranking.in_favour().map(|it| it.group.to_string()),
                 shares: (ranking
                     .lines()

@@ -176,30 +176,30 @@ impl Precincts {
 impl Lead {
     fn read<T: Tables>(
         view: &View<'_, T>,
-        part: &Rules,
+        rules: &Rules,
         unit: &UnitId,
     ) -> Result<Option<Self>, Fault> {
         let sheet = view.head(unit)?.map(|head| view.figures_of(&head));
-        let sheet = sheet.transpose()?.flatten().and_then(|it| it.part(part));
-        Ok(sheet.and_then(|sheet| Self::new(part, &sheet)))
+        let sheet = sheet.transpose()?.flatten().and_then(|it| it.part(rules));
+        Ok(sheet.and_then(|sheet| Self::new(rules, &sheet)))
     }
 
-    fn new(part: &Rules, sheet: &Worksheet) -> Option<Self> {
-        let people = part.award().map(|award| &award.reads().last);
-        let votes = people.unwrap_or_else(|| part.form().result());
-        let rows = part.groups().iter().map(|group| ResultRow {
+    fn new(rules: &Rules, sheet: &Worksheet) -> Option<Self> {
+        let final_columns = rules.award().map(|award| &award.reads().last);
+        let vote_columns = final_columns.unwrap_or_else(|| rules.form().result());
+        let rows = rules.groups().iter().map(|group| ResultRow {
             group: Some(group.id.clone()),
             numbers: Vec::new(),
             sde: Sde::zero(),
         });
-        let votes_of = |group: &GroupId| sheet.of_group(votes, group);
+        let votes_of = |group: &GroupId| sheet.of_group(vote_columns, group);
         let number = |row: &ResultRow| row.group.as_ref().map_or(0, votes_of);
-        let ranking = Ranking::by_number(part, &rows.collect::<Vec<_>>(), number)?;
-        let (first, _) = ranking.first();
+        let ranking = Ranking::by_number(rules, &rows.collect::<Vec<_>>(), number)?;
+        let (leaders, _) = ranking.first();
         Some(Self {
-            groups: first.iter().map(|line| line.group.to_string()).collect(),
-            value: first.first().map_or(0, |line| votes_of(&line.group)),
-            sum: sheet.total(votes),
+            groups: leaders.iter().map(|line| line.group.to_string()).collect(),
+            value: leaders.first().map_or(0, |line| votes_of(&line.group)),
+            sum: sheet.total(vote_columns),
         })
     }
 }
@@ -274,16 +274,19 @@ impl PageSheet {
             (name, *number)
         });
         let groups = worth.rules.groups().iter().map(|group| &group.id);
-        let awarded = worth.rules.award().and(unit_view.recomputed.as_ref());
-        let by_rules = groups.filter_map(|id| Some((id.to_string(), awarded?.by.get(id).get())));
-        let equivalents = awarded.map(|_| worth.of(&unit_view.unit, worksheet));
+        let recomputed = worth.rules.award().and(unit_view.recomputed.as_ref());
+        let by_rules = groups.filter_map(|id| Some((id.to_string(), recomputed?.by.get(id).get())));
+        let equivalents = recomputed.map(|_| worth.of(&unit_view.unit, worksheet));
         let equivalents = equivalents.into_iter().flatten();
         let rules = worth.rules.of_unit(&unit_view.unit);
         let mut withdrawn = view.withdrawn_groups()?;
         withdrawn.retain(|id| rules.has_contests() && rules.group(id).is_some());
-        let questions = rules.parts().filter(|part| part.is_question());
-        let answers = questions.flat_map(|part| {
-            let ids = part.groups().iter().map(|it| part.whole_group(&it.id));
+        let questions = rules.parts().filter(|question| question.is_question());
+        let answers = questions.flat_map(|question| {
+            let ids = question
+                .groups()
+                .iter()
+                .map(|it| question.whole_group(&it.id));
             ids.map(|id| id.to_string())
         });
         Ok(Some(Self {

@@ -32,11 +32,11 @@ impl DataSet {
             ];
         }
         let columns = rules.form().columns();
-        let whole = columns.iter().find(|column| is_result(rules, column.id));
-        let result = set("result", whole.map_or("", |column| &column.name), 0);
-        let others = columns.iter().filter(|it| !is_result(rules, it.id));
-        let others = others.map(|column| set(column.id.as_str(), &column.name, 0));
-        std::iter::once(result).chain(others).collect()
+        let result_column = columns.iter().find(|column| is_result(rules, column.id));
+        let result = set("result", result_column.map_or("", |column| &column.name), 0);
+        let other_sets = columns.iter().filter(|it| !is_result(rules, it.id));
+        let other_sets = other_sets.map(|column| set(column.id.as_str(), &column.name, 0));
+        std::iter::once(result).chain(other_sets).collect()
     }
 }
 
@@ -46,7 +46,7 @@ impl DataSet {
 pub(super) struct Order {
     /// Positions in `groups`: the best first, write-ins and abstentions last.
     #[serde(rename = "order")]
-    places: Vec<usize>,
+    positions: Vec<usize>,
     /// How many of them share first place; 0 without a vote.
     leaders: usize,
     /// The distance between the two best candidates, in the unit of the set's values.
@@ -63,11 +63,11 @@ impl Order {
                 0 => result.clone(),
                 _ => Ranking::by_number(rules, rows, value)?,
             };
-            let (first, margin) = ranking.first();
+            let (leaders, margin) = ranking.first();
             Some(Self {
-                places: ranking.lines().iter().map(|line| line.place).collect(),
-                leaders: first.len(),
-                margin: digits(&margin, set.decimals),
+                positions: ranking.lines().iter().map(|line| line.place).collect(),
+                leaders: leaders.len(),
+                margin: scaled(&margin, set.decimals),
             })
         });
         orders.collect()
@@ -75,25 +75,25 @@ impl Order {
 }
 
 /// A value as a whole number, of which `decimals` digits are decimals.
-pub(super) fn digits(value: &Sde, decimals: u8) -> u64 {
-    let digits = value.decimal(decimals).replace('.', "");
-    digits.parse().unwrap_or(u64::MAX)
+pub(super) fn scaled(value: &Sde, decimals: u8) -> u64 {
+    let scaled = value.decimal(decimals).replace('.', "");
+    scaled.parse().unwrap_or(u64::MAX)
 }
 
 /// A group's values, in the order of [`DataSet::all`].
 pub(super) fn values(rules: &Rules, row: &ResultRow) -> Vec<u64> {
     if let Some(award) = rules.award() {
         return vec![
-            digits(&row.sde, SDE_DECIMALS),
+            scaled(&row.sde, SDE_DECIMALS),
             row.of(rules, &award.reads().last),
             row.of(rules, &award.reads().first),
         ];
     }
     let columns = rules.form().columns().iter().zip(&row.numbers);
-    let others = columns.filter(|(column, _)| !is_result(rules, column.id));
+    let other_columns = columns.filter(|(column, _)| !is_result(rules, column.id));
     let result = row.of(rules, rules.form().result());
     std::iter::once(result)
-        .chain(others.map(|(_, number)| *number))
+        .chain(other_columns.map(|(_, number)| *number))
         .collect()
 }
 

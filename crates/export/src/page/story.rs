@@ -87,10 +87,10 @@ fn events<T: Tables>(
     rules: &Rules,
     trail: &[LeafChange],
 ) -> Result<Vec<StoryEvent>, Fault> {
-    let current = figures_after(view, trail)?;
+    let figures_now = figures_after(view, trail)?;
     // A second entry may come before the report, and is then compared with that.
     let has_head = |change: &&LeafChange| change.units.iter().any(|it| it.after.head.is_some());
-    let mut in_force = figures_after(
+    let mut figures_then = figures_after(
         view,
         trail.iter().find(has_head).map_or(&[], slice::from_ref),
     )?;
@@ -112,17 +112,17 @@ fn events<T: Tables>(
             .units
             .iter()
             .any(|it| it.after.head != it.before.head);
-        let new = is_new.then(|| figures_after(view, slice::from_ref(change)));
-        let new = new.transpose()?.flatten();
+        let new_figures = is_new.then(|| figures_after(view, slice::from_ref(change)));
+        let new_figures = new_figures.transpose()?.flatten();
         // A review that takes another record states no figures itself.
-        let compared_with = |figures: &Option<Worksheet>| match (figures, &new) {
-            (Some(figures), Some(new)) => caucus::differences(rules, figures, new),
+        let compared_with = |figures: &Option<Worksheet>| match (figures, &new_figures) {
+            (Some(figures), Some(new_figures)) => caucus::differences(rules, figures, new_figures),
             (Some(figures), None) => differences(rules, figures, &leaf),
             (None, _) => Vec::new(),
         };
-        let (cells, outdated) = (compared_with(&in_force), compared_with(&current));
-        let is_equal = in_force.as_ref().map(|_| cells.is_empty());
-        in_force = new.or(in_force);
+        let (cells, outdated) = (compared_with(&figures_then), compared_with(&figures_now));
+        let is_equal = figures_then.as_ref().map(|_| cells.is_empty());
+        figures_then = new_figures.or(figures_then);
         if let Some(kind) = kind_of(change, &leaf, is_equal) {
             let outdated = outdated.into_iter().map(|it| Difference {
                 head: it.other,

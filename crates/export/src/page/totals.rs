@@ -236,8 +236,10 @@ impl Totals {
         let colours = Colours::default();
         let mut totals = Self::read(view, &colours)?;
         if let Some(whole) = totals.as_mut().filter(|it| !it.contests.is_empty()) {
-            for part in view.contests()? {
-                whole.each_contest.extend(Self::read(&part, &colours)?);
+            for contest_view in view.contests()? {
+                whole
+                    .each_contest
+                    .extend(Self::read(&contest_view, &colours)?);
             }
         }
         Ok(totals)
@@ -261,11 +263,11 @@ impl Counties {
             return Ok(None);
         };
         let mut units: BTreeMap<(&str, &str), Vec<UnitSummary<'_>>> = BTreeMap::new();
-        let all = precincts(view, &roster)?;
-        let Some(summary) = Summary::of(view, Shown::Released, &all)? else {
+        let summaries = precincts(view, &roster)?;
+        let Some(summary) = Summary::of(view, Shown::Released, &summaries)? else {
             return Ok(None);
         };
-        for summary in all {
+        for summary in summaries {
             let kind = &summary.unit.kind;
             let area = units.entry((kind.as_str(), kind.area())).or_default();
             area.push(summary);
@@ -282,15 +284,15 @@ impl Counties {
             })
         };
         // A contest of a few counties is drawn on the map of the whole election.
-        let whole = view.of_contest(None).shared_roster()?;
-        let map = whole.and_then(|roster| Map::of(&roster).ok());
+        let whole_roster = view.of_contest(None).shared_roster()?;
+        let map = whole_roster.and_then(|roster| Map::of(&roster).ok());
         let counties = roster.counties().filter_map(|it| {
             let rows = summary.results().and_then(|all| all.counties.get(&it.id));
-            let ranked = rows.zip(summary.of_county(&it.id));
+            let ranked_rows = rows.zip(summary.of_county(&it.id));
             Some(Area {
                 outline: map.as_ref().and_then(|map| map.outline(&it.id)),
                 support: rows.and_then(|rows| Support::new(&rules, rows)),
-                ..area("precinct", it.id.as_str(), &it.name, ranked)?
+                ..area("precinct", it.id.as_str(), &it.name, ranked_rows)?
             })
         });
         let pools = rules.pools().iter().filter_map(|it| {
@@ -316,7 +318,7 @@ impl Area {
         rules: &Rules,
         (id, name): (&str, &str),
         units: &[UnitSummary<'_>],
-        ranked: Option<(&Vec<ResultRow>, Ranking)>,
+        ranked_rows: Option<(&Vec<ResultRow>, Ranking)>,
     ) -> Self {
         let mut area = Self {
             id: id.to_owned(),
@@ -328,7 +330,7 @@ impl Area {
             area.progress
                 .count(standing, is_published(unit), is_impossible);
         }
-        if let Some((rows, ranking)) = ranked.filter(|_| area.progress.included() > 0) {
+        if let Some((rows, ranking)) = ranked_rows.filter(|_| area.progress.included() > 0) {
             let group_rows = rows.iter().filter(|row| row.group.is_some());
             area.values = group_rows.map(|row| sets::values(rules, row)).collect();
             area.rankings = Order::all(rules, &ranking, rows);
@@ -341,8 +343,8 @@ impl Area {
 fn columns(rules: &Rules) -> BTreeMap<String, String> {
     let form = rules.form();
     let all = form.room().iter().chain(form.each()).chain(form.columns());
-    let custom = all.filter(|_| form.column(ColumnId::ATTENDEES).is_none());
-    custom
+    let custom_columns = all.filter(|_| form.column(ColumnId::ATTENDEES).is_none());
+    custom_columns
         .map(|it| (it.id.to_string(), it.name.clone()))
         .collect()
 }
@@ -411,12 +413,12 @@ fn holds<T: Tables>(
     let Some(roster) = view.of_contest(None).shared_roster()? else {
         return Ok(Vec::new());
     };
-    let all = match view.contest() {
+    let all_units = match view.contest() {
         Some(_) => precincts(view, &roster)?,
         None => Vec::new(),
     };
-    let listed = all.iter().map(|unit| (unit, false));
-    let units = listed.chain(
+    let other_units = all_units.iter().map(|unit| (unit, false));
+    let units = other_units.chain(
         contest_units
             .iter()
             .map(|unit| (unit, unit.standing != Standing::Silent)),

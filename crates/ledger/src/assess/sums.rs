@@ -10,7 +10,7 @@ use caucus::{
 
 use crate::apply_error::ApplyError;
 use crate::draft::Draft;
-use crate::rows::{self, Area, RowKey, Sums, TypedTable};
+use crate::rows::{self, Area, RowKey, SumsKey, TypedTable};
 use crate::tables::{Fault, Table, Tables};
 use crate::totals::{apply_error, corrupt};
 use crate::value::Cacheable;
@@ -35,16 +35,16 @@ impl<'a> CountedHead<'a> {
 
     /// As [`CountedHead::contribution`] for any basis. A contest's figures are taken from the sheet only once.
     fn contributions(self, rules: &Rules) -> impl Fn(Basis) -> Option<(&'a Unit, BasisSheet)> {
-        let part = rules.contest().map(|_| self.worksheet.part(rules));
+        let sheet_part = rules.contest().map(|_| self.worksheet.part(rules));
         move |basis| {
             let sheet_for = |rules: &Rules, worksheet: &Worksheet| {
                 basis.sheet(rules, self.unit, worksheet, self.standing)
             };
-            let sheet = match &part {
+            let sheet = match &sheet_part {
                 _ if rules.has_contests() => {
                     sheet_for(rules.of_unit(self.unit), self.worksheet).map(|_| BasisSheet::EMPTY)
                 }
-                Some(part) => sheet_for(rules, part.as_ref()?),
+                Some(sheet_part) => sheet_for(rules, sheet_part.as_ref()?),
                 None => sheet_for(rules, self.worksheet),
             };
             Some((self.unit, sheet?))
@@ -61,31 +61,31 @@ impl<'a> CountedHead<'a> {
 
 /// Replaces a unit's old part of every sum by its new one. Sums change only here. If a part stays the same, nothing is
 /// written.
-pub(crate) fn move_unit<T: Tables>(
+pub(crate) fn replace_unit<T: Tables>(
     draft: &mut Draft<'_, T>,
     rules: &Rules,
     before: Option<CountedHead<'_>>,
     after: Option<CountedHead<'_>>,
 ) -> Result<(), ApplyError> {
-    move_in(draft, rules, before, after)?;
+    replace_in_contest(draft, rules, before, after)?;
     // A unit never changes its sheet.
     if let Some(head) = before.or(after).filter(|_| rules.has_contests()) {
-        for part in rules.of_unit(head.unit).parts() {
-            move_in(draft, part, before, after)?;
+        for contest_rules in rules.of_unit(head.unit).parts() {
+            replace_in_contest(draft, contest_rules, before, after)?;
         }
     }
     Ok(())
 }
 
-/// As [`move_unit`], in the sums of one contest or of the whole election.
-fn move_in<T: Tables>(
+/// As [`replace_unit`], in the sums of one contest or of the whole election.
+fn replace_in_contest<T: Tables>(
     draft: &mut Draft<'_, T>,
     rules: &Rules,
     before: Option<CountedHead<'_>>,
     after: Option<CountedHead<'_>>,
 ) -> Result<(), ApplyError> {
     let contest = rules.contest().map(|contest| contest.id);
-    let mut changed = ChangedSums::new(rules);
+    let mut sums = ChangedSums::new(rules);
     let heads = [before, after].map(|head| head.map(|head| head.contributions(rules)));
     for basis in Basis::ALL {
         let [before, after] = heads.each_ref().map(|head| head.as_ref()?(basis));
@@ -93,14 +93,14 @@ fn move_in<T: Tables>(
             continue;
         }
         if let Some((unit, sheet)) = before {
-            changed.change(draft, (contest, basis), unit, &sheet, Sign::Remove)?;
+            sums.change(draft, (contest, basis), unit, &sheet, Sign::Remove)?;
         }
         if let Some((unit, sheet)) = after {
-            changed.change(draft, (contest, basis), unit, &sheet, Sign::Add)?;
+            sums.change(draft, (contest, basis), unit, &sheet, Sign::Add)?;
         }
     }
-    changed.write(draft);
-    move_review_count(
+    sums.write(draft);
+    update_review_count(
         draft,
         contest,
         before.and_then(CountedHead::review_area),
@@ -109,7 +109,7 @@ fn move_in<T: Tables>(
     Ok(())
 }
 
-fn move_review_count<T: Tables>(
+fn update_review_count<T: Tables>(
     draft: &mut Draft<'_, T>,
     contest: Option<ContestId>,
     before: Option<Area>,
@@ -153,9 +153,9 @@ struct CountyInputs {
 struct ChangedSums<'m> {
     rules: &'m Rules,
     county_inputs: BTreeMap<CountyId, CountyInputs>,
-    counties: BTreeMap<(Sums, CountyId), CountyTotal>,
-    pools: BTreeMap<(Sums, PoolId), PoolTotal>,
-    precincts: BTreeMap<(Sums, Option<DistrictId>), PrecinctsTotal>,
+    counties: BTreeMap<(SumsKey, CountyId), CountyTotal>,
+    pools: BTreeMap<(SumsKey, PoolId), PoolTotal>,
+    precincts: BTreeMap<(SumsKey, Option<DistrictId>), PrecinctsTotal>,
 }
 
 impl<'m> ChangedSums<'m> {
@@ -172,7 +172,7 @@ impl<'m> ChangedSums<'m> {
     fn change<T: Tables>(
         &mut self,
         draft: &Draft<'_, T>,
-        sums_key: Sums,
+        sums_key: SumsKey,
         unit: &Unit,
         sheet: &BasisSheet,
         sign: Sign,
@@ -191,8 +191,8 @@ impl<'m> ChangedSums<'m> {
                     sum.change(sheet, sign)
                 })?;
                 let inputs = match self.county_inputs.entry(county.clone()) {
-                    Entry::Occupied(known) => known.into_mut(),
-                    Entry::Vacant(unknown) => unknown.insert(read_county_inputs(draft, county)?),
+                    Entry::Occupied(entry) => entry.into_mut(),
+                    Entry::Vacant(entry) => entry.insert(read_county_inputs(draft, county)?),
                 };
                 let district = inputs.district.clone().map(Some);
                 for district in district.into_iter().chain([None]) {
@@ -221,11 +221,11 @@ impl<'m> ChangedSums<'m> {
 fn change_sum<T: Tables, K: RowKey + Ord, V: Cacheable + Default>(
     draft: &Draft<'_, T>,
     table: TypedTable<K, V>,
-    changed: &mut BTreeMap<K, V>,
+    cache: &mut BTreeMap<K, V>,
     key: K,
     change: impl FnOnce(&mut V) -> Result<(), TotalsError>,
 ) -> Result<(), ApplyError> {
-    let sum = match changed.entry(key) {
+    let sum = match cache.entry(key) {
         Entry::Occupied(sum) => sum.into_mut(),
         Entry::Vacant(sum) => {
             let row = table.get(draft, sum.key())?;
@@ -238,10 +238,10 @@ fn change_sum<T: Tables, K: RowKey + Ord, V: Cacheable + Default>(
 fn write_sums<T: Tables, K: RowKey, V: Cacheable>(
     draft: &mut Draft<'_, T>,
     table: TypedTable<K, V>,
-    changed: BTreeMap<K, V>,
+    cache: BTreeMap<K, V>,
     units: impl Fn(&V) -> u64,
 ) {
-    for (key, sum) in changed {
+    for (key, sum) in cache {
         if units(&sum) == 0 {
             draft.delete(table, &key);
         } else {
@@ -331,14 +331,14 @@ mod tests {
         });
         state.absorb(Changes { rows: rows.into() });
         let mut draft = Draft::new(&state);
-        let refused = move_unit(&mut draft, &rules, None, Some(received(&unit, &sheet(11))));
+        let refused = replace_unit(&mut draft, &rules, None, Some(received(&unit, &sheet(11))));
         assert!(
             matches!(refused, Err(ApplyError::Refused(Refusal::Malformed { .. }))),
             "{refused:?}"
         );
         assert!(draft.into_changes().is_empty());
         let mut draft = Draft::new(&state);
-        assert!(move_unit(&mut draft, &rules, None, Some(received(&unit, &sheet(10)))).is_ok());
+        assert!(replace_unit(&mut draft, &rules, None, Some(received(&unit, &sheet(10)))).is_ok());
     }
 
     #[test]
@@ -349,7 +349,7 @@ mod tests {
         let mut draft = Draft::new(&state);
         let sheet = sheet(25);
         let counted = Some(received(&unit, &sheet));
-        move_unit(&mut draft, &rules, None, counted).unwrap();
+        replace_unit(&mut draft, &rules, None, counted).unwrap();
         for basis in Basis::ALL {
             let units = read(&draft, (None, basis)).unwrap().units();
             assert_eq!(units, u64::from(basis != Basis::Verified), "{basis}");
@@ -358,13 +358,13 @@ mod tests {
             standing: Standing::Verified,
             ..counted
         });
-        move_unit(&mut draft, &rules, counted, verified).unwrap();
+        replace_unit(&mut draft, &rules, counted, verified).unwrap();
         assert_eq!(read(&draft, (None, Basis::Verified)).unwrap().units(), 1);
-        move_unit(&mut draft, &rules, verified, None).unwrap();
+        replace_unit(&mut draft, &rules, verified, None).unwrap();
         for basis in Basis::ALL {
             assert_eq!(read(&draft, (None, basis)).unwrap(), Totals::default());
         }
-        let missing = move_unit(&mut draft, &rules, counted, None);
+        let missing = replace_unit(&mut draft, &rules, counted, None);
         assert!(
             matches!(missing, Err(ApplyError::Fault(Fault::Corrupt { .. }))),
             "{missing:?}"

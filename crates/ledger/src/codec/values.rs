@@ -33,7 +33,7 @@ macro_rules! coded_as {
 }
 
 coded_as! {
-    u8: |it, writer| writer.small(*it), |reader| reader.small();
+    u8: |it, writer| writer.byte(*it), |reader| reader.byte();
     u32: |it, writer| writer.number(u64::from(*it)),
         |reader| Self::try_from(reader.number()?).map_err(|_| "a number beyond 32 bits");
     u64: |it, writer| writer.number(*it), |reader| reader.number();
@@ -52,31 +52,31 @@ coded_as! {
         |reader| Self::parse(reader.text()?).map_err(|_| "an invalid unit id");
     FindingCode: |it, writer| writer.text(it.as_str()),
         |reader| Self::parse(reader.text()?).ok_or("an unknown finding code");
-    Scaled: |it, writer| it.with_bytes(|bytes| writer.sized(bytes)),
-        |reader| Self::from_bytes(reader.sized()?).ok_or("a delegate worth that is not a number");
+    Scaled: |it, writer| it.with_bytes(|bytes| writer.blob(bytes)),
+        |reader| Self::from_bytes(reader.blob()?).ok_or("a delegate worth that is not a number");
     Unit: |it, writer| writer.fixed(it.to_line().as_bytes()),
-        |reader| Self::parse_line(reader.line()?).map_err(|_| "a unit's line does not parse");
+        |reader| Self::parse_line(reader.remaining_text()?).map_err(|_| "a unit's line does not parse");
     County: |it, writer| writer.fixed(it.to_line().as_bytes()),
-        |reader| Self::parse_line(reader.line()?).map_err(|_| "a county's line does not parse");
+        |reader| Self::parse_line(reader.remaining_text()?).map_err(|_| "a county's line does not parse");
     ElectionId: |it, writer| writer.fixed(it.as_str().as_bytes()),
-        |reader| Self::parse(reader.line()?).map_err(|_| "an invalid election id");
+        |reader| Self::parse(reader.remaining_text()?).map_err(|_| "an invalid election id");
     Scale: |it, writer| writer.fixed(&it.to_bytes()),
-        |reader| Self::from_bytes(reader.rest()).ok_or("the scale is not a number");
+        |reader| Self::from_bytes(reader.remaining()).ok_or("the scale is not a number");
     Frontier: |it, writer| writer.fixed(&it.to_bytes()),
-        |reader| Self::from_bytes(reader.rest()).map_err(|_| "the frontier does not fit its size");
+        |reader| Self::from_bytes(reader.remaining()).map_err(|_| "the frontier does not fit its size");
 }
 
 /// A row of raw bytes.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Bytes(pub(crate) Vec<u8>);
+pub(crate) struct RawBytes(pub(crate) Vec<u8>);
 
-impl Coded for Bytes {
+impl Coded for RawBytes {
     fn write(&self, writer: &mut Writer) {
         writer.fixed(&self.0);
     }
 
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        Ok(Self(reader.rest().to_vec()))
+        Ok(Self(reader.remaining().to_vec()))
     }
 
     fn to_row(&self) -> Vec<u8> {

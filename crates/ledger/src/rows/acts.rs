@@ -17,7 +17,7 @@ use crate::tables::{Fault, Table};
 pub(crate) struct GateRow {
     pub(crate) release: Release,
     /// The act that set it.
-    pub(crate) by: LeafIndex,
+    pub(crate) leaf: LeafIndex,
     /// The last act that withheld figures which had been shown. `None` if there was none.
     pub(crate) shown_until: Option<LeafIndex>,
 }
@@ -35,8 +35,8 @@ pub enum Release {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct DisputeRow {
     pub(crate) hash: LeafHash,
-    pub(crate) of: LeafHash,
-    pub(crate) by: KeyReference,
+    pub(crate) head_hash: LeafHash,
+    pub(crate) signer: KeyReference,
     pub(crate) answer: Option<(LeafIndex, Answered)>,
 }
 
@@ -62,15 +62,15 @@ pub enum CountKind {
 pub(crate) struct RemovedRow {
     pub(crate) line: String,
     /// The act that closed or merged it.
-    pub(crate) by: LeafIndex,
+    pub(crate) leaf: LeafIndex,
     /// The unit it meets with, if it was merged.
-    pub(crate) into: Option<UnitId>,
+    pub(crate) merged_into: Option<UnitId>,
 }
 
 /// An authentic note that was refused.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct RefusedRow {
-    pub(crate) at: UnixMillis,
+    pub(crate) time: UnixMillis,
     pub(crate) code: String,
     pub(crate) note: Vec<u8>,
 }
@@ -83,26 +83,26 @@ pub(crate) struct ManifestRow {
 }
 
 coded!(enum Release { 0 => Withheld, 1 => Released });
-coded!(struct GateRow { release, by, shown_until });
-coded!(struct DisputeRow { hash, of, by, answer });
+coded!(struct GateRow { release, leaf, shown_until });
+coded!(struct DisputeRow { hash, head_hash, signer, answer });
 coded!(enum CountKind { 0 => Recanvass, 1 => Recount });
 coded!(struct RecountRow { hash, kind, adopted });
-coded!(struct RemovedRow { line, by, into });
-coded!(struct RefusedRow { at, code, note });
+coded!(struct RemovedRow { line, leaf, merged_into });
+coded!(struct RefusedRow { time, code, note });
 coded!(struct ManifestRow { index, text_hash });
 
 impl GateRow {
-    /// The row of the act `by`. Until then `before` has decided about its scope.
-    pub(crate) fn after(before: Option<Self>, release: Release, by: LeafIndex) -> Self {
-        let was_published = before.is_some_and(|row| row.release == Release::Released);
+    /// The row of the act `leaf`. Until then `old_row` has decided about its scope.
+    pub(crate) fn following(old_row: Option<Self>, release: Release, leaf: LeafIndex) -> Self {
+        let was_published = old_row.is_some_and(|row| row.release == Release::Released);
         let shown_until = if was_published && release == Release::Withheld {
-            Some(by)
+            Some(leaf)
         } else {
-            before.and_then(|row| row.shown_until)
+            old_row.and_then(|row| row.shown_until)
         };
         Self {
             release,
-            by,
+            leaf,
             shown_until,
         }
     }

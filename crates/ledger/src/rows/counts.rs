@@ -19,12 +19,12 @@ pub struct Counts {
 
 impl Counts {
     /// The counts with one more unit of this standing. `None` if they would overflow.
-    pub(crate) fn with(self, standing: Standing) -> Option<Self> {
+    pub(crate) fn plus_unit(self, standing: Standing) -> Option<Self> {
         self.adjusted(standing, |count| count.checked_add(1))
     }
 
     /// The counts with one unit less of this standing. `None` if a count would be below zero.
-    pub(crate) fn without(self, standing: Standing) -> Option<Self> {
+    pub(crate) fn minus_unit(self, standing: Standing) -> Option<Self> {
         self.adjusted(standing, |count| count.checked_sub(1))
     }
 

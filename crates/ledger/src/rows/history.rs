@@ -123,18 +123,18 @@ pub struct UnitChange {
 
 /// What the current leaf has done so far, by unit.
 #[derive(Debug, Default)]
-pub(crate) struct Moves {
-    units: BTreeMap<UnitId, Move>,
+pub(crate) struct PendingChanges {
+    units: BTreeMap<UnitId, PendingChange>,
     scope: Option<Scope>,
 }
 
 #[derive(Debug, Default)]
-struct Move {
+struct PendingChange {
     events: Vec<UnitEvent>,
     states: Option<(UnitState, UnitState)>,
 }
 
-impl Moves {
+impl PendingChanges {
     /// Records what the leaf does to a unit.
     pub(crate) fn add_event(&mut self, unit: &UnitId, event: UnitEvent) {
         let entry = self.units.entry(unit.clone()).or_default();
@@ -146,8 +146,8 @@ impl Moves {
     /// Records a unit's state before and after a step. Of several steps the first `before` and the last `after` count.
     pub(crate) fn set_states(&mut self, unit: &UnitId, before: UnitState, after: UnitState) {
         let entry = self.units.entry(unit.clone()).or_default();
-        let first = entry.states.map_or(before, |(first, _)| first);
-        entry.states = Some((first, after));
+        let first_state = entry.states.map_or(before, |(first_state, _)| first_state);
+        entry.states = Some((first_state, after));
     }
 
     /// Records that the leaf is about a county or about everything.
@@ -171,7 +171,7 @@ impl Moves {
         mut current_state: impl FnMut(&UnitId) -> Result<UnitState, E>,
     ) -> Result<Vec<UnitChange>, E> {
         let mut changes = Vec::with_capacity(self.units.len());
-        for (unit, Move { events, states }) in self.units {
+        for (unit, PendingChange { events, states }) in self.units {
             let (before, after) = if let Some(states) = states {
                 states
             } else {
@@ -194,11 +194,11 @@ coded!(struct UnitState { head, standing });
 
 impl Coded for UnitEvent {
     fn write(&self, writer: &mut Writer) {
-        writer.small(self.number());
+        writer.byte(self.number());
     }
 
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        Self::from_number(reader.small()?).ok_or("an unknown event")
+        Self::from_number(reader.byte()?).ok_or("an unknown event")
     }
 }
 

@@ -45,7 +45,7 @@ pub(crate) enum Usage {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Revocation {
     /// They still count.
-    Stands,
+    Trusted,
     /// This leaf revoked the key as stolen. Nothing that it signed counts any more.
     Doubted(LeafIndex),
 }
@@ -174,12 +174,12 @@ coded!(struct KeyRow { vkey, revoked, grants });
 coded!(struct Grant { place, state, usage });
 coded!(enum GrantState { 0 => Active, 1 => Suspended, 2 => Ended });
 coded!(enum Usage { 0 => Unused, 1 => Used });
-coded!(enum Revocation { 0 => Stands, 1 => Doubted(by) });
+coded!(enum Revocation { 0 => Trusted, 1 => Doubted(leaf) });
 
 /// The keys of one name: those that were ever enrolled for one slot of one unit.
 pub(crate) fn keys_named<T: Tables>(
     tables: &T,
     name: &str,
 ) -> Result<Vec<(KeyReference, KeyRow)>, Fault> {
-    KEYS.under(tables, alloc::format!("{name}\0").as_bytes(), usize::MAX)
+    KEYS.scan(tables, alloc::format!("{name}\0").as_bytes(), usize::MAX)
 }

@@ -29,7 +29,7 @@ use receipt::leaf::{KeyReference, Scope};
 use receipt::{Leaf, Manifest};
 
 use crate::changes::EMPTY_DIGEST;
-use crate::codec::Bytes;
+use crate::codec::RawBytes;
 use crate::command::UnixMillis;
 use crate::outcome::LeafRef;
 use crate::tables::{Fault, Table, Tables, parse_cached, read_rules};
@@ -50,26 +50,27 @@ pub(crate) use sheet::{
 pub(crate) use typed_table::{NamedRow, TypedTable, scan};
 
 /// Which sums a row belongs to.
-pub(crate) type Sums = (Option<ContestId>, Basis);
+pub(crate) type SumsKey = (Option<ContestId>, Basis);
 
 /// Leaf → its exact bytes.
-pub(crate) const LEAVES: TypedTable<LeafIndex, Bytes> = TypedTable::new(Table::Leaf);
+pub(crate) const LEAVES: TypedTable<LeafIndex, RawBytes> = TypedTable::new(Table::Leaf);
 /// Level and place of a complete subtree → its hash.
 pub(crate) const NODES: TypedTable<(u8, u64), Hash> = TypedTable::new(Table::Node);
 /// A note's text → its leaf.
 pub(crate) const TEXTS: TypedTable<Hash, LeafIndex> = TypedTable::new(Table::Text);
 pub(crate) const LEAF_HASHES: TypedTable<LeafHash, LeafIndex> = TypedTable::new(Table::LeafHash);
-pub(crate) const KEYS: TypedTable<KeyReference, KeyRow> = TypedTable::decoded(Table::Key);
+pub(crate) const KEYS: TypedTable<KeyReference, KeyRow> = TypedTable::cached(Table::Key);
 /// The leaf in which a signer used an id.
 pub(crate) const SIGNER_IDS: TypedTable<(KeyReference, SubmissionId), LeafIndex> =
     TypedTable::new(Table::SignerId);
 /// The roster in force.
-pub(crate) const UNITS: TypedTable<UnitId, Unit> = TypedTable::decoded(Table::Unit);
-pub(crate) const SHEETS: TypedTable<UnitId, SheetRow> = TypedTable::decoded(Table::UnitSheet);
+pub(crate) const UNITS: TypedTable<UnitId, Unit> = TypedTable::cached(Table::Unit);
+pub(crate) const SHEETS: TypedTable<UnitId, SheetRow> = TypedTable::cached(Table::UnitSheet);
 pub(crate) const RIVALS: TypedTable<(OtherRecords, LeafIndex), RivalRow> =
     TypedTable::new(Table::Rival);
 /// The predecessors that heads' chains name and that have not arrived.
-pub(crate) const AWAITED: TypedTable<(UnitId, LeafHash), ()> = TypedTable::new(Table::Awaited);
+pub(crate) const AWAITED_LEAVES: TypedTable<(UnitId, LeafHash), ()> =
+    TypedTable::new(Table::Awaited);
 pub(crate) const ATTESTS: TypedTable<(UnitId, KeyReference), AttestRow> =
     TypedTable::new(Table::Attest);
 /// The vouchers of the roll and of added units, by their hashes.
@@ -77,28 +78,28 @@ pub(crate) const VOUCHERS: TypedTable<(UnitId, Hash), VoucherRow> = TypedTable::
 /// By version.
 pub(crate) const MANIFESTS: TypedTable<u64, ManifestRow> = TypedTable::new(Table::Manifest);
 /// A manifest's text → the leaf that activated it.
-pub(crate) const ACTIVATED: TypedTable<Hash, LeafIndex> = TypedTable::new(Table::Activated);
-pub(crate) const FILES: TypedTable<Hash, Bytes> = TypedTable::new(Table::File);
-pub(crate) const COUNTIES: TypedTable<CountyId, County> = TypedTable::decoded(Table::County);
-pub(crate) const COUNTY_TOTALS: TypedTable<(Sums, CountyId), CountyTotal> =
-    TypedTable::decoded(Table::CountyTotal);
-pub(crate) const POOL_TOTALS: TypedTable<(Sums, PoolId), PoolTotal> =
-    TypedTable::decoded(Table::PoolTotal);
+pub(crate) const ACTIVATIONS: TypedTable<Hash, LeafIndex> = TypedTable::new(Table::Activated);
+pub(crate) const FILES: TypedTable<Hash, RawBytes> = TypedTable::new(Table::File);
+pub(crate) const COUNTIES: TypedTable<CountyId, County> = TypedTable::cached(Table::County);
+pub(crate) const COUNTY_TOTALS: TypedTable<(SumsKey, CountyId), CountyTotal> =
+    TypedTable::cached(Table::CountyTotal);
+pub(crate) const POOL_TOTALS: TypedTable<(SumsKey, PoolId), PoolTotal> =
+    TypedTable::cached(Table::PoolTotal);
 /// By district, and without one for the whole contest.
-pub(crate) const PRECINCTS_TOTALS: TypedTable<(Sums, Option<DistrictId>), PrecinctsTotal> =
-    TypedTable::decoded(Table::PrecinctsTotal);
+pub(crate) const PRECINCTS_TOTALS: TypedTable<(SumsKey, Option<DistrictId>), PrecinctsTotal> =
+    TypedTable::cached(Table::PrecinctsTotal);
 /// How many units are under review.
 pub(crate) const HELD_UNITS: TypedTable<(Option<ContestId>, Area), u64> =
     TypedTable::new(Table::AreaHeld);
 /// The leaf digest after each leaf.
 pub(crate) const LEAF_DIGESTS: TypedTable<LeafIndex, Hash> = TypedTable::new(Table::LeafDigest);
 /// Refused notes of a key, by slot.
-pub(crate) const REFUSED: TypedTable<(KeyReference, u8), RefusedRow> =
+pub(crate) const REFUSED_NOTES: TypedTable<(KeyReference, u8), RefusedRow> =
     TypedTable::new(Table::Refused);
 /// How many authentic notes of a key were refused.
-pub(crate) const REFUSED_BY: TypedTable<KeyReference, u64> = TypedTable::new(Table::RefusedBy);
+pub(crate) const REFUSALS_BY_KEY: TypedTable<KeyReference, u64> = TypedTable::new(Table::RefusedBy);
 /// How many authentic notes were refused, by refusal code.
-pub(crate) const REFUSED_COUNTS: TypedTable<String, u64> = TypedTable::new(Table::RefusedCount);
+pub(crate) const REFUSALS_BY_CODE: TypedTable<String, u64> = TypedTable::new(Table::RefusedCount);
 /// The latest publish or hold for exactly this scope.
 pub(crate) const GATES: TypedTable<Scope, GateRow> = TypedTable::new(Table::Gate);
 pub(crate) const DISPUTES: TypedTable<(UnitId, LeafIndex), DisputeRow> =
@@ -106,13 +107,14 @@ pub(crate) const DISPUTES: TypedTable<(UnitId, LeafIndex), DisputeRow> =
 pub(crate) const RECOUNTS: TypedTable<(UnitId, LeafIndex), RecountRow> =
     TypedTable::new(Table::CountAgain);
 /// Units that were closed or merged.
-pub(crate) const REMOVED: TypedTable<UnitId, RemovedRow> = TypedTable::new(Table::Gone);
+pub(crate) const REMOVED_UNITS: TypedTable<UnitId, RemovedRow> = TypedTable::new(Table::Gone);
 /// The leaf that withdrew a group.
-pub(crate) const WITHDRAWN: TypedTable<GroupId, LeafIndex> = TypedTable::new(Table::Withdrawn);
+pub(crate) const WITHDRAWALS: TypedTable<GroupId, LeafIndex> = TypedTable::new(Table::Withdrawn);
 /// How many units are on the roster in force.
 pub(crate) const AREA_UNITS: TypedTable<Area, u64> = TypedTable::new(Table::AreaUnits);
-/// A print and a unit → the leaf of the unit's head.
-pub(crate) const PRINTS: TypedTable<(Hash, UnitId), LeafIndex> = TypedTable::new(Table::Print);
+/// A hash of counts and a unit → the leaf of the unit's head.
+pub(crate) const COUNT_HASHES: TypedTable<(Hash, UnitId), LeafIndex> =
+    TypedTable::new(Table::Print);
 /// The leaves about a unit, a county or everything: one row, however many units an act concerns.
 pub(crate) const TRAILS: TypedTable<(Scope, LeafIndex), ()> = TypedTable::new(Table::Trail);
 /// The units that a leaf changed, before and after.
@@ -135,7 +137,7 @@ pub(crate) const SCALE: NamedRow<Scale> = NamedRow::new(Table::Meta, "scale");
 pub(crate) const VERSION: NamedRow<u64> = NamedRow::new(Table::Meta, "version");
 pub(crate) const COUNTS: NamedRow<Counts> = NamedRow::new(Table::Meta, "counts");
 /// The first closing leaf.
-pub(crate) const CLOSED: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "closed");
+pub(crate) const FIRST_CLOSE: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "closed");
 /// The latest time that came with a command.
 pub(crate) const TIME: NamedRow<UnixMillis> = NamedRow::new(Table::Side, "time");
 /// The rule level that applies to the next entry.
@@ -178,7 +180,7 @@ pub(crate) fn is_test_line<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, F
 }
 
 /// The rules with the contests of a unit, also of one that was closed or merged.
-pub(crate) fn rules_of<'r, T: Tables>(
+pub(crate) fn unit_rules<'r, T: Tables>(
     tables: &T,
     rules: &'r Rules,
     unit: &UnitId,
@@ -214,21 +216,24 @@ pub(crate) fn leaf<T: Tables>(tables: &T, index: LeafIndex) -> Result<Option<Vec
 }
 
 /// The leaf whose note has this text.
-pub(crate) fn leaf_by_text<T: Tables>(tables: &T, text: &Hash) -> Result<Option<LeafRef>, Fault> {
-    let index = TEXTS.get(tables, text)?;
+pub(crate) fn leaf_by_text<T: Tables>(
+    tables: &T,
+    text_hash: &Hash,
+) -> Result<Option<LeafRef>, Fault> {
+    let index = TEXTS.get(tables, text_hash)?;
     index.map(|index| leaf_ref(tables, index)).transpose()
 }
 
 /// Whether a unit is on the roster in force or was on it before.
-pub(crate) fn is_known<T: Tables>(tables: &T, id: &UnitId) -> Result<bool, Fault> {
-    Ok(UNITS.has(tables, id)? || REMOVED.has(tables, id)?)
+pub(crate) fn is_known_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<bool, Fault> {
+    Ok(UNITS.has(tables, id)? || REMOVED_UNITS.has(tables, id)?)
 }
 
 /// A unit as it is on the roster in force, or was on it last.
 pub(crate) fn known_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<Option<Unit>, Fault> {
     match UNITS.get(tables, id)? {
         Some(unit) => Ok(Some(unit)),
-        None => REMOVED
+        None => REMOVED_UNITS
             .get(tables, id)?
             .map(|removed| removed.unit())
             .transpose(),
@@ -249,7 +254,7 @@ pub(crate) fn manifest_in_force<T: Tables>(tables: &T) -> Result<Option<Manifest
 
 /// Reads a leaf that is a manifest.
 pub(crate) fn manifest_at_leaf<T: Tables>(tables: &T, index: LeafIndex) -> Result<Manifest, Fault> {
-    let Leaf::Manifest(manifest) = &*content(tables, index)? else {
+    let Leaf::Manifest(manifest) = &*parsed_leaf(tables, index)? else {
         return Err(Fault::Corrupt {
             table: Table::Manifest,
             what: "its leaf is not a manifest",
@@ -259,12 +264,12 @@ pub(crate) fn manifest_at_leaf<T: Tables>(tables: &T, index: LeafIndex) -> Resul
 }
 
 /// The parsed content of a leaf that a row points at.
-pub(crate) fn content<T: Tables>(tables: &T, index: LeafIndex) -> Result<Arc<Leaf>, Fault> {
-    content_of(tables, &leaf_ref(tables, index)?)
+pub(crate) fn parsed_leaf<T: Tables>(tables: &T, index: LeafIndex) -> Result<Arc<Leaf>, Fault> {
+    parsed_ref(tables, &leaf_ref(tables, index)?)
 }
 
-/// As [`content`], for callers that have the leaf's hash already.
-pub(crate) fn content_of<T: Tables>(tables: &T, leaf: &LeafRef) -> Result<Arc<Leaf>, Fault> {
+/// As [`parsed_leaf`], for callers that have the leaf's hash already.
+pub(crate) fn parsed_ref<T: Tables>(tables: &T, leaf: &LeafRef) -> Result<Arc<Leaf>, Fault> {
     parse_cached(tables, leaf.hash.as_hash(), || {
         Ok(parsed_entry(tables, leaf.index)?.0)
     })

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! number   8 bytes, big-endian
-//! small    1 byte
+//! byte     1 byte
 //! hash     32 bytes
 //! text     UTF-8, and 0x00 if more follows
 //! ```
@@ -25,7 +25,7 @@ const KEY_CAPACITY: usize = 64;
 /// A key, or a part of one.
 pub(crate) trait RowKey: Sized {
     /// The separator between this part and the next.
-    const END: &'static [u8] = &[];
+    const SEPARATOR: &'static [u8] = &[];
 
     fn write_key(&self, key: &mut Vec<u8>);
 
@@ -41,24 +41,24 @@ pub(crate) trait RowKey: Sized {
     /// The common prefix of all keys whose first part is this value.
     fn to_prefix(&self) -> Vec<u8> {
         let mut key = self.to_key();
-        key.extend_from_slice(Self::END);
+        key.extend_from_slice(Self::SEPARATOR);
         key
     }
 }
 
 impl<A: RowKey, B: RowKey> RowKey for (A, B) {
-    const END: &'static [u8] = B::END;
+    const SEPARATOR: &'static [u8] = B::SEPARATOR;
 
     fn write_key(&self, key: &mut Vec<u8>) {
         self.0.write_key(key);
-        key.extend_from_slice(A::END);
+        key.extend_from_slice(A::SEPARATOR);
         self.1.write_key(key);
     }
 
     fn read_key(key: &mut &[u8]) -> Result<Self, DecodeError> {
         let first = A::read_key(key)?;
         *key = key
-            .strip_prefix(A::END)
+            .strip_prefix(A::SEPARATOR)
             .ok_or("a key that ends too early")?;
         Ok((first, B::read_key(key)?))
     }
@@ -94,7 +94,7 @@ fixed_keys! {
 macro_rules! text_keys {
     ($($type:ty: $parse:expr;)+) => {$(
         impl RowKey for $type {
-            const END: &'static [u8] = &[0];
+            const SEPARATOR: &'static [u8] = &[0];
 
             fn write_key(&self, key: &mut Vec<u8>) {
                 key.extend_from_slice(self.as_str().as_bytes());
@@ -167,7 +167,7 @@ impl RowKey for Option<ContestId> {
 impl RowKey for KeyReference {
     fn write_key(&self, key: &mut Vec<u8>) {
         self.name.write_key(key);
-        key.extend_from_slice(KeyName::END);
+        key.extend_from_slice(KeyName::SEPARATOR);
         self.id.write_key(key);
     }
 
@@ -198,7 +198,7 @@ impl RowKey for Basis {
 
 /// A unit's id, 0x01 and a county's id, or 0x02 alone for everything.
 impl RowKey for Scope {
-    const END: &'static [u8] = &[0];
+    const SEPARATOR: &'static [u8] = &[0];
 
     fn write_key(&self, key: &mut Vec<u8>) {
         match self {

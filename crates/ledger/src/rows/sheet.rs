@@ -8,7 +8,7 @@ use receipt::Leaf;
 
 use super::key::Signer;
 use super::row_key::RowKey;
-use super::{ATTESTS, RIVALS, SHEETS, content, content_of};
+use super::{ATTESTS, RIVALS, SHEETS, parsed_leaf, parsed_ref};
 use crate::apply_error::ApplyError;
 use crate::codec::{DecodeError, coded};
 use crate::outcome::{Head, LeafRef};
@@ -50,17 +50,17 @@ pub(crate) struct SheetRow {
     /// Why the unit is under review, ascending.
     pub(crate) held_for: Vec<FindingCode>,
     /// Leaves of other signers that agree with the head, ascending.
-    pub(crate) witnesses: Vec<LeafIndex>,
+    pub(crate) confirmations: Vec<LeafIndex>,
     /// The codes that reviews of this head have settled, each with the last review, ascending.
     pub(crate) settled: Vec<(FindingCode, LeafIndex)>,
     /// The last review whose settlements count.
-    pub(crate) accepted: Option<LeafIndex>,
+    pub(crate) accepted_by: Option<LeafIndex>,
     /// The last question about this head.
     pub(crate) asked_by: Option<LeafIndex>,
     /// The last review that keeps the unit under review.
     pub(crate) held_by: Option<LeafIndex>,
     /// The leaf that last changed figures which the result pages had shown.
-    pub(crate) changed_after: Option<LeafIndex>,
+    pub(crate) published_change: Option<LeafIndex>,
 }
 
 /// The most rivals of one key for one unit. A chair whose correction does not fit tries a few times. More than this
@@ -106,12 +106,12 @@ coded!(struct AttestRow { leaf, slot });
 coded!(struct SheetRow {
     head,
     held_for,
-    witnesses,
+    confirmations,
     settled,
-    accepted,
+    accepted_by,
     asked_by,
     held_by,
-    changed_after,
+    published_change,
 });
 
 /// The records of a unit beside its head. Superseded ones are separate, because their number is unlimited and they are
@@ -128,7 +128,7 @@ pub(crate) enum OtherRecords {
 
 impl OtherRecords {
     /// The group that contains a record with this standing.
-    pub(crate) fn with(standing: RivalStanding, unit: &UnitId) -> Self {
+    pub(crate) fn for_standing(standing: RivalStanding, unit: &UnitId) -> Self {
         match standing {
             RivalStanding::Agrees | RivalStanding::Differs => Self::Rivals(unit.clone()),
             RivalStanding::Superseded => Self::Superseded(unit.clone()),
@@ -171,7 +171,7 @@ impl SheetRow {
             Standing::Silent
         } else if !self.held_for.is_empty() {
             Standing::Held
-        } else if self.witnesses.is_empty() && self.accepted.is_none() {
+        } else if self.confirmations.is_empty() && self.accepted_by.is_none() {
             Standing::Received
         } else {
             Standing::Verified
@@ -183,14 +183,14 @@ impl SheetRow {
         let mut settled = self.settled.iter();
         settled
             .find(|(settled_code, _)| *settled_code == code)
-            .map(|(_, by)| *by)
+            .map(|(_, review)| *review)
     }
 
     /// Settles a code by a review of this head.
-    pub(crate) fn settle(&mut self, code: FindingCode, by: LeafIndex) {
+    pub(crate) fn settle(&mut self, code: FindingCode, review: LeafIndex) {
         self.settled
             .retain(|(settled_code, _)| *settled_code != code);
-        self.settled.push((code, by));
+        self.settled.push((code, review));
         self.settled.sort_unstable();
     }
 }
@@ -241,7 +241,7 @@ pub(crate) fn attests<T: Tables>(
 pub(crate) fn figures_of<T: Tables>(tables: &T, head: &HeadRow) -> Result<Worksheet, Fault> {
     let Head { index, hash, .. } = head.head;
     if head.figures == index {
-        worksheet(&*content_of(tables, &LeafRef { index, hash })?)
+        worksheet(&*parsed_ref(tables, &LeafRef { index, hash })?)
     } else {
         worksheet_of(tables, head.figures)
     }
@@ -249,7 +249,7 @@ pub(crate) fn figures_of<T: Tables>(tables: &T, head: &HeadRow) -> Result<Worksh
 
 /// The figures of a leaf that is a head or a rival.
 pub(crate) fn worksheet_of<T: Tables>(tables: &T, index: LeafIndex) -> Result<Worksheet, Fault> {
-    worksheet(&*content(tables, index)?)
+    worksheet(&*parsed_leaf(tables, index)?)
 }
 
 fn worksheet(leaf: &Leaf) -> Result<Worksheet, Fault> {

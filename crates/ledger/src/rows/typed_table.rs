@@ -13,7 +13,7 @@ use crate::value::{Cacheable, Value};
 /// A table with keys `K` and rows `V`.
 pub(crate) struct TypedTable<K, V> {
     pub(crate) table: Table,
-    reads: Decoding,
+    decoding: Decoding,
     types: PhantomData<fn() -> (K, V)>,
 }
 
@@ -53,15 +53,15 @@ impl<K, V> TypedTable<K, V> {
     pub(super) const fn new(table: Table) -> Self {
         Self {
             table,
-            reads: Decoding::EveryRead,
+            decoding: Decoding::EveryRead,
             types: PhantomData,
         }
     }
 
     /// A table that keeps its rows in decoded form.
-    pub(super) const fn decoded(table: Table) -> Self {
+    pub(super) const fn cached(table: Table) -> Self {
         Self {
-            reads: Decoding::Once,
+            decoding: Decoding::Once,
             ..Self::new(table)
         }
     }
@@ -70,7 +70,7 @@ impl<K, V> TypedTable<K, V> {
 impl<K: RowKey, V: Cacheable> TypedTable<K, V> {
     pub(crate) fn get<T: Tables>(self, tables: &T, key: &K) -> Result<Option<V>, Fault> {
         read(tables, self.table, &key.to_key(), |value| {
-            match self.reads {
+            match self.decoding {
                 Decoding::EveryRead => V::from_row(value),
                 Decoding::Once => value.decoded().map(Arc::unwrap_or_clone),
             }
@@ -84,7 +84,7 @@ impl<K: RowKey, V: Cacheable> TypedTable<K, V> {
 
     /// Encodes a row.
     pub(crate) fn value(self, row: V) -> Value {
-        match self.reads {
+        match self.decoding {
             Decoding::EveryRead => row.to_row().into(),
             Decoding::Once => Value::encode(row),
         }
@@ -96,20 +96,20 @@ impl<K: RowKey, V: Cacheable> TypedTable<K, V> {
 
     /// All rows, ascending by key.
     pub(crate) fn all<T: Tables>(self, tables: &T) -> Result<Vec<(K, V)>, Fault> {
-        self.under(tables, &[], usize::MAX)
+        self.scan(tables, &[], usize::MAX)
     }
 
     /// The first `limit` rows whose keys begin with `prefix`.
-    pub(crate) fn under<T: Tables>(
+    pub(crate) fn scan<T: Tables>(
         self,
         tables: &T,
         prefix: &[u8],
         limit: usize,
     ) -> Result<Vec<(K, V)>, Fault> {
         scan(tables, self.table, prefix, limit, |mut key, value| {
-            let read = K::read_key(&mut key)?;
+            let decoded_key = K::read_key(&mut key)?;
             if key.is_empty() {
-                Ok((read, V::from_row(value)?))
+                Ok((decoded_key, V::from_row(value)?))
             } else {
                 Err("bytes after the end of a key")
             }
@@ -120,7 +120,7 @@ impl<K: RowKey, V: Cacheable> TypedTable<K, V> {
 impl<P: RowKey, K: RowKey, V: Cacheable> TypedTable<(P, K), V> {
     /// The rows whose keys begin with this part, ascending by the rest of their keys.
     pub(crate) fn with_prefix<T: Tables>(self, tables: &T, part: &P) -> Result<Vec<(K, V)>, Fault> {
-        let rows = self.under(tables, &part.to_prefix(), usize::MAX)?;
+        let rows = self.scan(tables, &part.to_prefix(), usize::MAX)?;
         Ok(rows.into_iter().map(|((_, key), row)| (key, row)).collect())
     }
 }
@@ -158,19 +158,19 @@ pub(crate) fn scan<T: Tables, R>(
     mut read: impl FnMut(&[u8], &[u8]) -> Result<R, DecodeError>,
 ) -> Result<Vec<R>, Fault> {
     let mut rows = Vec::new();
-    let mut corrupt = None;
+    let mut decode_error = None;
     tables.scan(table, prefix, &mut |key, value| {
         match read(key, value) {
             Ok(row) => rows.push(row),
-            Err(what) => corrupt = Some(what),
+            Err(what) => decode_error = Some(what),
         }
-        if corrupt.is_some() || rows.len() >= limit {
+        if decode_error.is_some() || rows.len() >= limit {
             ControlFlow::Break(())
         } else {
             ControlFlow::Continue(())
         }
     })?;
-    match corrupt {
+    match decode_error {
         Some(what) => Err(Fault::Corrupt { table, what }),
         None => Ok(rows),
     }

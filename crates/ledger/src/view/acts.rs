@@ -22,22 +22,22 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The leaf that a new act must [name](Leaf::naming). A publish or hold can be signed together with the same act
-    /// for the scopes `others`; all of them name this leaf. There must be a manifest.
-    pub fn leaf_to_name(&self, act: &Leaf, others: &[Scope]) -> Result<LeafRef, Fault> {
+    /// for the scopes `other_scopes`; all of them name this leaf. There must be a manifest.
+    pub fn leaf_to_name(&self, act: &Leaf, other_scopes: &[Scope]) -> Result<LeafRef, Fault> {
         rows::leaf_ref(
             self.tables,
-            staleness::leaf_to_name(self.tables, act, others)?,
+            staleness::leaf_to_name(self.tables, act, other_scopes)?,
         )
     }
 
     /// The leaf that an act's id names, if the log has it.
     pub fn named_by(&self, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
-        Ok(SignerKnowledge::of_act(self.tables, act)?.named)
+        Ok(SignerKnowledge::of_act(self.tables, act)?.named_leaf)
     }
 
     /// Whether the signers of an act had seen a leaf: by the leaf that the act names, or else by the signed times.
     pub fn has_seen(&self, act: &Leaf, leaf: LeafIndex) -> Result<bool, Fault> {
-        SignerKnowledge::of_act(self.tables, act)?.includes(self.tables, leaf)
+        SignerKnowledge::of_act(self.tables, act)?.has_seen(self.tables, leaf)
     }
 
     /// The newest leaf that the signers of an act should have seen, and had not, such as a hold or a certification. With

@@ -29,15 +29,15 @@ impl<T: Tables> View<'_, T> {
     /// The authority's amendments, the oldest first.
     pub fn amendments(&self) -> Result<Vec<AmendView>, Fault> {
         let mut amendments = Vec::new();
-        for (index, replaced) in rows::AMENDMENTS.get(self.tables)?.unwrap_or_default() {
+        for (index, old_texts) in rows::AMENDMENTS.get(self.tables)?.unwrap_or_default() {
             let leaf = rows::leaf_ref(self.tables, index)?;
-            let Leaf::Amend(amend) = &*rows::content_of(self.tables, &leaf)? else {
+            let Leaf::Amend(amend) = &*rows::parsed_ref(self.tables, &leaf)? else {
                 return Err(Fault::Corrupt {
                     table: Table::Meta,
                     what: "a listed leaf is not an amendment",
                 });
             };
-            let edits = amend.edits.iter().cloned().zip(replaced);
+            let edits = amend.edits.iter().cloned().zip(old_texts);
             amendments.push(AmendView {
                 leaf,
                 claimed: amend.header.time,
@@ -57,9 +57,13 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// A unit's sheet as it counts: with 0 for the added groups that it lacks.
-    pub(super) fn completed(&self, unit: &UnitId, sheet: Worksheet) -> Result<Worksheet, Fault> {
+    pub(super) fn complete_sheet(
+        &self,
+        unit: &UnitId,
+        sheet: Worksheet,
+    ) -> Result<Worksheet, Fault> {
         Ok(match rows::rules(self.tables)? {
-            Some(rules) => sheet.completed(rows::rules_of(self.tables, &rules, unit)?),
+            Some(rules) => sheet.completed(rows::unit_rules(self.tables, &rules, unit)?),
             None => sheet,
         })
     }

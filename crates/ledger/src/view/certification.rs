@@ -52,10 +52,10 @@ impl<T: Tables> View<'_, T> {
 
     /// The leaf of the latest certification, if one of its keys was revoked as stolen. It then certifies nothing.
     pub fn revoked_certification(&self) -> Result<Option<LeafIndex>, Fault> {
-        let Some((by, ..)) = certified::newest(self.tables)? else {
+        let Some((leaf, ..)) = certified::newest(self.tables)? else {
             return Ok(None);
         };
-        Ok(self.theft_revocation(by)?.map(|_| by))
+        Ok(self.theft_revocation(leaf)?.map(|_| leaf))
     }
 
     /// Whether this leaf is a certification, even if a later one replaces it.
@@ -63,34 +63,34 @@ impl<T: Tables> View<'_, T> {
         Ok(certified::read_at(self.tables, leaf)?.is_some())
     }
 
-    /// Whether the same figures give another outcome than at the certification `by`. That happens if a sheet that
+    /// Whether the same figures give another outcome than at the certification `leaf`. That happens if a sheet that
     /// cannot be right was accepted since, or has lost its acceptance.
-    fn has_outcome_changed(&self, totals: LeafIndex, by: LeafIndex) -> Result<bool, Fault> {
-        let mut heads = BTreeMap::new();
-        for index in (by.get()..self.tree_size()?.get()).map(LeafIndex::new) {
+    fn has_outcome_changed(&self, totals: LeafIndex, leaf: LeafIndex) -> Result<bool, Fault> {
+        let mut old_heads = BTreeMap::new();
+        for index in (leaf.get()..self.tree_size()?.get()).map(LeafIndex::new) {
             for change in self.unit_changes(index)? {
                 if doubt::may_change_doubt(&change) {
-                    heads.entry(change.unit).or_insert(change.before.head);
+                    old_heads.entry(change.unit).or_insert(change.before.head);
                 }
             }
         }
-        let whole = self.of_contest(None);
-        let roster = whole.shared_roster()?;
+        let whole_view = self.of_contest(None);
+        let roster = whole_view.shared_roster()?;
         let precincts = roster.iter().flat_map(|roster| {
-            let units = heads.iter();
+            let units = old_heads.iter();
             let units = units.filter_map(|(id, head)| Some((roster.unit(id)?, (*head)?)));
             units.filter(|(unit, _)| !roster.is_test_line(unit))
         });
         for (unit, head) in precincts {
-            for contest in whole.contests()? {
-                if contest.was_in_doubt(unit, &head, by)? == contest.is_in_doubt(unit)? {
+            for contest in whole_view.contests()? {
+                if contest.was_in_doubt(unit, &head, leaf)? == contest.is_in_doubt(unit)? {
                     continue;
                 }
                 let Some(mut scenario) = contest.scenario()? else {
                     continue;
                 };
                 let winners = scenario.winners();
-                contest.rewind_to(&mut scenario, totals, by)?;
+                contest.rewind_to(&mut scenario, totals, leaf)?;
                 if scenario.winners() != winners {
                     return Ok(true);
                 }
@@ -107,9 +107,9 @@ impl<T: Tables> View<'_, T> {
     /// The units whose current figures began to count after the night was first closed, also by a review.
     pub fn late_units(&self) -> Result<Vec<UnitId>, Fault> {
         let mut units = Vec::new();
-        if let Some(closed) = rows::CLOSED.get(self.tables)? {
+        if let Some(close) = rows::FIRST_CLOSE.get(self.tables)? {
             for (unit, sheet) in rows::SHEETS.all(self.tables)? {
-                if sheet.head.as_ref().is_some_and(|it| it.head.index > closed) {
+                if sheet.head.as_ref().is_some_and(|it| it.head.index > close) {
                     units.push(unit);
                 }
             }
@@ -141,14 +141,14 @@ impl<T: Tables> View<'_, T> {
     /// The newest totals in the log. They follow the newest publish, hold or close.
     pub fn newest_totals(&self) -> Result<Option<CertifiedTotals>, Fault> {
         let gates = rows::GATES.all(self.tables)?;
-        let mut newest = gates.into_iter().map(|(_, row)| row.by).max();
-        for (by, ()) in rows::TRAILS
+        let mut newest = gates.into_iter().map(|(_, row)| row.leaf).max();
+        for (leaf, ()) in rows::TRAILS
             .with_prefix(self.tables, &Scope::All)?
             .into_iter()
             .rev()
         {
-            if matches!(*rows::content(self.tables, by)?, Leaf::Close(_)) {
-                newest = newest.max(Some(by));
+            if matches!(*rows::parsed_leaf(self.tables, leaf)?, Leaf::Close(_)) {
+                newest = newest.max(Some(leaf));
                 break;
             }
         }
@@ -163,32 +163,33 @@ impl<T: Tables> View<'_, T> {
     /// names and the withdrawals must be unchanged too.
     pub fn are_current(&self, totals: &CertifiedTotals) -> Result<bool, Fault> {
         let end = LeafIndex::new(self.tree_size()?.get());
-        let signed = if self.has_safeguards()? {
+        let signed_leaf = if self.has_safeguards()? {
             totals.index
         } else {
             end
         };
         Ok(certified::has_totals(self.tables, totals, end)?
-            && !self.have_names_changed(signed)?
-            && !self.have_units_changed(totals.index, signed)?)
+            && !self.have_names_changed(signed_leaf)?
+            && !self.have_units_changed(totals.index, signed_leaf)?)
     }
 
-    /// Whether a precinct's figures differ from those at the leaf `totals`, or the roster has changed after `signed`.
+    /// Whether a precinct's figures differ from those at the leaf `totals`, or the roster has changed after `signed_leaf`.
     /// It reads one row for each later leaf.
-    fn have_units_changed(&self, totals: LeafIndex, signed: LeafIndex) -> Result<bool, Fault> {
+    fn have_units_changed(&self, totals: LeafIndex, signed_leaf: LeafIndex) -> Result<bool, Fault> {
         use UnitEvent::{Added, Closed, Joined, Merged};
         let Some(roster) = self.of_contest(None).shared_roster()? else {
             return Ok(true);
         };
-        let mut heads = BTreeMap::new();
+        let mut old_heads = BTreeMap::new();
         for index in (totals.get()..self.tree_size()?.get()).map(LeafIndex::new) {
             for change in self.unit_changes(index)? {
                 let mut events = change.deeds.iter();
-                if index > signed && events.any(|it| matches!(it, Added | Closed | Merged | Joined))
+                if index > signed_leaf
+                    && events.any(|it| matches!(it, Added | Closed | Merged | Joined))
                 {
                     return Ok(true);
                 }
-                heads.entry(change.unit).or_insert(change.before.head);
+                old_heads.entry(change.unit).or_insert(change.before.head);
             }
         }
         // A first sheet of zeros changes no figure. A canary may send one for any unit that is worth nothing.
@@ -196,7 +197,7 @@ impl<T: Tables> View<'_, T> {
             let sheet = head.map(|it| self.figures_of(&it)).transpose()?;
             Ok(sheet.flatten().filter(|it| !it.is_zero()))
         };
-        for (id, old_head) in heads {
+        for (id, old_head) in old_heads {
             let new_head = match roster.unit(&id) {
                 Some(unit) if roster.is_test_line(unit) => continue,
                 Some(_) => self.head(&id)?,
@@ -209,13 +210,13 @@ impl<T: Tables> View<'_, T> {
         Ok(false)
     }
 
-    /// Whether a candidate has withdrawn or was added, or a name or the title has changed, after the leaf `signed`.
-    fn have_names_changed(&self, signed: LeafIndex) -> Result<bool, Fault> {
+    /// Whether a candidate has withdrawn or was added, or a name or the title has changed, after the leaf `signed_leaf`.
+    fn have_names_changed(&self, signed_leaf: LeafIndex) -> Result<bool, Fault> {
         let withdrawals = self.withdrawals()?;
         let amendments = self.amendments()?;
-        let later = amendments.iter().filter(|it| it.leaf.index > signed);
-        let mut edits = later.flat_map(|it| &it.edits);
-        Ok(withdrawals.iter().any(|(_, by)| *by > signed)
+        let later_amendments = amendments.iter().filter(|it| it.leaf.index > signed_leaf);
+        let mut edits = later_amendments.flat_map(|it| &it.edits);
+        Ok(withdrawals.iter().any(|(_, leaf)| *leaf > signed_leaf)
             || edits.any(|it| *it.edit.subject() != EditSubject::Telephone))
     }
 }

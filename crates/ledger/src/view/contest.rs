@@ -33,12 +33,12 @@ impl<T: Tables> View<'_, T> {
         let Some(rules) = self.shared_rules()? else {
             return Ok(alloc::vec![self.of_contest(self.contest)]);
         };
-        let views = rules.parts().map(|part| self.of_part(part));
+        let views = rules.parts().map(|rules| self.with_rules(rules));
         Ok(views.collect())
     }
 
-    pub(super) fn of_part(&self, part: &Rules) -> Self {
-        self.of_contest(part.contest().map(|contest| contest.id))
+    pub(super) fn with_rules(&self, rules: &Rules) -> Self {
+        self.of_contest(rules.contest().map(|contest| contest.id))
     }
 
     /// Whether this view shows the unit.
@@ -51,31 +51,31 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The contest's part of the whole roster.
-    pub(super) fn roster_part(&self, whole: &Roster) -> Result<Option<Roster>, Fault> {
+    pub(super) fn contest_roster(&self, roster: &Roster) -> Result<Option<Roster>, Fault> {
         let rules = rows::rules(self.tables)?.zip(self.shared_rules()?);
-        Ok(rules.map(|(rules, part)| whole.part(&rules, &part)))
+        Ok(rules.map(|(rules, contest_rules)| roster.part(&rules, &contest_rules)))
     }
 
     /// How many of the contest's units have each standing.
     pub(super) fn counts_of_contest(&self) -> Result<Counts, Fault> {
-        let counted = |basis: Basis| -> Result<u64, Fault> {
+        let unit_count = |basis: Basis| -> Result<u64, Fault> {
             let key = ((self.contest, basis), None);
             let total = rows::PRECINCTS_TOTALS.shared(self.tables, &key)?;
             Ok(total.map_or(0, |total| total.units))
         };
         let disputes = rows::DISPUTES.all(self.tables)?.into_iter();
-        let open = disputes.filter(|(_, dispute)| dispute.answer.is_none());
-        let open: BTreeSet<UnitId> = open.map(|((unit, _), _)| unit).collect();
+        let open_units = disputes.filter(|(_, dispute)| dispute.answer.is_none());
+        let open_units: BTreeSet<UnitId> = open_units.map(|((unit, _), _)| unit).collect();
         let mut disputed = 0_u64;
-        for id in &open {
+        for id in &open_units {
             if let Some(unit) = rows::known_unit(self.tables, id)? {
                 disputed = disputed.saturating_add(self.includes_unit(&unit)?.into());
             }
         }
         let held = self.held()?.counties.into_values();
         Ok(Counts {
-            reported: counted(Basis::Reported)?,
-            verified: counted(Basis::Verified)?,
+            reported: unit_count(Basis::Reported)?,
+            verified: unit_count(Basis::Verified)?,
             held: held.fold(0, u64::saturating_add),
             disputed,
         })
@@ -98,30 +98,30 @@ impl<T: Tables> View<'_, T> {
 impl UnitView {
     /// What one contest shows of the unit. The unit has one standing, so the reasons for a review stay, whichever
     /// contest they are about.
-    pub(super) fn part(mut self, part: &Rules) -> Self {
-        self.worksheet = self.worksheet.and_then(|sheet| sheet.part(part));
+    pub(super) fn for_contest(mut self, rules: &Rules) -> Self {
+        self.worksheet = self.worksheet.and_then(|sheet| sheet.part(rules));
         self.counts_again.retain_mut(|count| {
-            let sheet = count.worksheet.part(part);
+            let sheet = count.worksheet.part(rules);
             sheet.map(|sheet| count.worksheet = sheet).is_some()
         });
         self.findings
-            .retain_mut(|finding| narrow_to_contest(finding, part));
+            .retain_mut(|finding| narrow_to_contest(finding, rules));
         self
     }
 }
 
 /// Leaves a finding only the cells of one contest. Returns whether that contest shows it.
-fn narrow_to_contest(finding: &mut UnitFinding, part: &Rules) -> bool {
-    let own = contest_cells(&finding.finding.cells, part);
-    let is_shown = own.is_some() || finding.state == FindingState::Open;
-    finding.finding.cells = own.unwrap_or_default();
+fn narrow_to_contest(finding: &mut UnitFinding, rules: &Rules) -> bool {
+    let own_cells = contest_cells(&finding.finding.cells, rules);
+    let is_shown = own_cells.is_some() || finding.state == FindingState::Open;
+    finding.finding.cells = own_cells.unwrap_or_default();
     is_shown
 }
 
 /// The places that a finding's cells have in one contest. `None` if the finding is about other contests.
-pub(super) fn contest_cells(cells: &[Cell], part: &Rules) -> Option<Vec<Cell>> {
+pub(super) fn contest_cells(cells: &[Cell], rules: &Rules) -> Option<Vec<Cell>> {
     let rows = || cells.iter().filter(|cell| cell.group.is_some());
-    let is_of_others = rows().count() > 0 && rows().all(|cell| part.part_cell(cell).is_none());
-    let own = cells.iter().filter_map(|cell| part.part_cell(cell));
-    (!is_of_others).then(|| own.collect())
+    let is_other_contest = rows().count() > 0 && rows().all(|cell| rules.part_cell(cell).is_none());
+    let own_cells = cells.iter().filter_map(|cell| rules.part_cell(cell));
+    (!is_other_contest).then(|| own_cells.collect())
 }

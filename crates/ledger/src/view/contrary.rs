@@ -86,12 +86,12 @@ impl ContraryRecord {
 struct UnitHistory {
     sheet: SheetRow,
     /// The leaves that changed its head, and whether reviewers or registrars signed each.
-    heads: Vec<(LeafIndex, bool)>,
+    head_changes: Vec<(LeafIndex, bool)>,
     /// The reports and second entries that are compared with the head.
-    compared: BTreeSet<LeafIndex>,
+    compared_leaves: BTreeSet<LeafIndex>,
     strays: BTreeSet<LeafIndex>,
     /// Its second entries, the oldest first.
-    entries: Vec<LeafIndex>,
+    second_entries: Vec<LeafIndex>,
 }
 
 impl<T: Tables> View<'_, T> {
@@ -103,7 +103,7 @@ impl<T: Tables> View<'_, T> {
             .flat_map(|it| it.precincts())
             .cloned()
             .collect();
-        for (_, removed) in rows::REMOVED.all(self.tables)? {
+        for (_, removed) in rows::REMOVED_UNITS.all(self.tables)? {
             units.push(removed.unit()?);
         }
         units.sort_by(|one, other| one.id.cmp(&other.id));
@@ -118,26 +118,26 @@ impl<T: Tables> View<'_, T> {
     /// It reads only those with a dispute or a repeated count, and closed ones. In a count, a closed precinct gets the
     /// size of its largest record.
     pub fn questioned_units(&self) -> Result<Vec<(Unit, OpenReason)>, Fault> {
-        let mut candidates: BTreeMap<UnitId, bool> = BTreeMap::new();
+        let mut open_units: BTreeMap<UnitId, bool> = BTreeMap::new();
         for ((unit, _), row) in rows::DISPUTES.all(self.tables)? {
             if row.answer.is_none_or(|(_, upheld)| upheld == Answered::Yes) {
-                *candidates.entry(unit).or_default() |= row.answer.is_none();
+                *open_units.entry(unit).or_default() |= row.answer.is_none();
             }
         }
-        let counts = rows::RECOUNTS.all(self.tables)?.into_iter();
-        let counts = counts.filter(|(_, row)| row.adopted != Answered::Yes);
-        let removed: BTreeSet<UnitId> = rows::REMOVED
+        let recounts = rows::RECOUNTS.all(self.tables)?.into_iter();
+        let recounts = recounts.filter(|(_, row)| row.adopted != Answered::Yes);
+        let removed: BTreeSet<UnitId> = rows::REMOVED_UNITS
             .all(self.tables)?
             .into_iter()
             .map(|it| it.0)
             .collect();
-        for unit in counts.map(|((unit, _), _)| unit).chain(removed.clone()) {
-            candidates.entry(unit).or_default();
+        for unit in recounts.map(|((unit, _), _)| unit).chain(removed.clone()) {
+            open_units.entry(unit).or_default();
         }
-        let (mut questioned, Some(part)) = (Vec::new(), self.shared_rules()?) else {
+        let (mut questioned, Some(rules)) = (Vec::new(), self.shared_rules()?) else {
             return Ok(Vec::new());
         };
-        for (id, is_disputed) in candidates {
+        for (id, is_disputed) in open_units {
             let Some(mut unit) = rows::known_unit(self.tables, &id)? else {
                 continue;
             };
@@ -148,14 +148,14 @@ impl<T: Tables> View<'_, T> {
             records.retain(|it| it.settled_by.is_none());
             if let Kind::Precinct { size, .. } = &mut unit.kind
                 && removed.contains(&id)
-                && part.award().is_none()
+                && rules.award().is_none()
             {
                 let cells = records
                     .iter()
                     .map(|it| Worksheet::new(it.cells.clone(), Vec::new()));
-                let sheets = cells.filter_map(|it| it.part(&part));
+                let sheets = cells.filter_map(|it| it.part(&rules));
                 *size = sheets
-                    .map(|it| it.total(part.form().result()).max(part.base_of(&it)))
+                    .map(|it| it.total(rules.form().result()).max(rules.base_of(&it)))
                     .max();
             }
             if is_disputed && !removed.contains(&id) {
@@ -170,12 +170,12 @@ impl<T: Tables> View<'_, T> {
     /// The contrary records of one precinct that differ in this view's contest, the oldest first.
     pub fn contrary_records_of(&self, unit: &Unit) -> Result<Vec<ContraryRecord>, Fault> {
         let trail = rows::TRAILS.with_prefix(self.tables, &Scope::Unit(unit.id.clone()))?;
-        let (Some(part), true) = (self.shared_rules()?, self.includes_unit(unit)?) else {
+        let (Some(rules), true) = (self.shared_rules()?, self.includes_unit(unit)?) else {
             return Ok(Vec::new());
         };
         let (mut records, counted) = (Vec::new(), self.sheet_of(self.head(&unit.id)?)?);
         for (leaf, ()) in &trail {
-            let content = rows::content(self.tables, *leaf)?;
+            let content = rows::parsed_leaf(self.tables, *leaf)?;
             let Some((kind, mut cells)) =
                 stated_cells(&content).filter(|_| content.unit() == Some(&unit.id))
             else {
@@ -184,7 +184,10 @@ impl<T: Tables> View<'_, T> {
             cells.retain(|(cell, number)| {
                 number != counted.as_ref().and_then(|it| it.get(cell)).unwrap_or(&0)
             });
-            if cells.iter().any(|(cell, _)| part.part_cell(cell).is_some()) {
+            if cells
+                .iter()
+                .any(|(cell, _)| rules.part_cell(cell).is_some())
+            {
                 records.push(ContraryRecord {
                     unit: unit.clone(),
                     leaf: *leaf,
@@ -198,25 +201,25 @@ impl<T: Tables> View<'_, T> {
         if !records.is_empty() {
             let history = self.history(&unit.id, &trail)?;
             for record in &mut records {
-                self.settle(record, &history)?;
+                self.find_settlement(record, &history)?;
             }
         }
         Ok(records)
     }
 
     fn history(&self, unit: &UnitId, trail: &[(LeafIndex, ())]) -> Result<UnitHistory, Fault> {
-        let (mut heads, mut entries) = (Vec::new(), Vec::new());
+        let (mut head_changes, mut second_entries) = (Vec::new(), Vec::new());
         for (leaf, ()) in trail {
-            let content = rows::content(self.tables, *leaf)?;
+            let content = rows::parsed_leaf(self.tables, *leaf)?;
             let changes = self.unit_changes(*leaf)?;
             if changes
                 .iter()
                 .any(|it| it.unit == *unit && it.before.head != it.after.head)
             {
-                heads.push((*leaf, !matches!(*content, Leaf::Submission(_))));
+                head_changes.push((*leaf, !matches!(*content, Leaf::Submission(_))));
             }
             if matches!(&*content, Leaf::Attest(it) if it.unit == *unit) {
-                entries.push(*leaf);
+                second_entries.push(*leaf);
             }
         }
         let rivals = rows::rivals(self.tables, unit)?.into_iter().map(|it| it.0);
@@ -228,18 +231,29 @@ impl<T: Tables> View<'_, T> {
             .filter(|(_, row)| row.standing == RivalStanding::Stray);
         Ok(UnitHistory {
             sheet: rows::sheet(self.tables, unit)?,
-            heads,
-            compared: rivals.chain(attests).collect(),
+            head_changes,
+            compared_leaves: rivals.chain(attests).collect(),
             strays: strays.map(|it| it.0).collect(),
-            entries,
+            second_entries,
         })
     }
 
     /// Finds who has settled a record. The answer to a dispute and a closed precinct also change its kind.
-    fn settle(&self, record: &mut ContraryRecord, history: &UnitHistory) -> Result<(), Fault> {
+    fn find_settlement(
+        &self,
+        record: &mut ContraryRecord,
+        history: &UnitHistory,
+    ) -> Result<(), Fault> {
         let leaf = record.leaf;
-        let later = || history.heads.iter().filter(|(index, _)| *index > leaf);
-        let decided = later().find(|(_, is_decision)| *is_decision).map(|it| it.0);
+        let later_changes = || {
+            history
+                .head_changes
+                .iter()
+                .filter(|(index, _)| *index > leaf)
+        };
+        let decision = later_changes()
+            .find(|(_, is_decision)| *is_decision)
+            .map(|it| it.0);
         let settled_by = match record.kind {
             _ if history.strays.contains(&leaf) => {
                 record.kind = RecordKind::OfClosedPrecinct;
@@ -250,19 +264,19 @@ impl<T: Tables> View<'_, T> {
                 match row.and_then(|it| it.answer) {
                     Some((_, Answered::Yes)) => {
                         record.kind = RecordKind::UpheldDispute;
-                        decided
+                        decision
                     }
                     answer => answer.map(|it| it.0),
                 }
             }
             RecordKind::Recanvass | RecordKind::Recount => {
                 // Without safeguards a chair can replace an adopted count.
-                let was_adopted = history.heads.iter().any(|(index, _)| *index == leaf);
-                later()
+                let was_adopted = history.head_changes.iter().any(|(index, _)| *index == leaf);
+                later_changes()
                     .next()
                     .filter(|_| was_adopted)
                     .map(|it| it.0)
-                    .or(decided)
+                    .or(decision)
             }
             kind @ (RecordKind::Report
             | RecordKind::Paper
@@ -274,12 +288,14 @@ impl<T: Tables> View<'_, T> {
                     FindingCode::AttestDiffers
                 };
                 let head = history.sheet.head().map(|it| it.index);
-                if history.compared.contains(&leaf) {
+                if history.compared_leaves.contains(&leaf) {
                     let accepted = self.accepted_after(&history.sheet, code, leaf)?;
                     accepted.or_else(|| head.filter(|_| !history.sheet.held_for.contains(&code)))
                 } else {
-                    let replaced = self.next_entry(leaf, &history.entries)?;
-                    replaced.or_else(|| later().next().map(|it| it.0)).or(head)
+                    let replacement = self.next_entry(leaf, &history.second_entries)?;
+                    replacement
+                        .or_else(|| later_changes().next().map(|it| it.0))
+                        .or(head)
                 }
             }
         };
@@ -294,9 +310,9 @@ impl<T: Tables> View<'_, T> {
         entries: &[LeafIndex],
     ) -> Result<Option<LeafIndex>, Fault> {
         let signers = second_entry::signers_of_leaf(self.tables, leaf)?;
-        for later in entries.iter().skip_while(|it| **it != leaf).skip(1) {
-            if second_entry::signers_of_leaf(self.tables, *later)? == signers {
-                return Ok(Some(*later));
+        for later_entry in entries.iter().skip_while(|it| **it != leaf).skip(1) {
+            if second_entry::signers_of_leaf(self.tables, *later_entry)? == signers {
+                return Ok(Some(*later_entry));
             }
         }
         Ok(None)

@@ -35,13 +35,14 @@ impl<T: Tables> View<'_, T> {
         end: LeafIndex,
     ) -> Result<bool, Fault> {
         let rules = rows::rules(self.tables)?.zip(self.shared_rules()?);
-        let Some(((whole, part), sheet)) = rules.zip(self.figures_of(head)?) else {
+        let Some(((whole_rules, contest_rules), sheet)) = rules.zip(self.figures_of(head)?) else {
             return Ok(false);
         };
-        let mut findings = caucus::findings(unit, &whole, &sheet);
+        let mut findings = caucus::findings(unit, &whole_rules, &sheet);
         findings.retain(|it| {
-            let is_own = contest_cells(&it.cells, &part).is_some_and(|cells| !cells.is_empty());
-            it.code.is_impossible() && (is_own || self.contest.is_none())
+            let is_in_contest =
+                contest_cells(&it.cells, &contest_rules).is_some_and(|cells| !cells.is_empty());
+            it.code.is_impossible() && (is_in_contest || self.contest.is_none())
         });
         if !findings.is_empty() {
             let accepted = self.accepted_codes(unit, head, end)?;
@@ -58,12 +59,14 @@ impl<T: Tables> View<'_, T> {
         head: &Head,
         end: LeafIndex,
     ) -> Result<bool, Fault> {
-        let Some(part) = self.shared_rules()?.filter(|it| it.has_base_of_room()) else {
+        let Some(contest_rules) = self.shared_rules()?.filter(|it| it.has_base_of_room()) else {
             return Ok(false);
         };
-        let sheet = self.figures_of(head)?.and_then(|it| it.part(&part));
+        let sheet = self
+            .figures_of(head)?
+            .and_then(|it| it.part(&contest_rules));
         Ok(
-            sheet.is_some_and(|it| part.has_base_above_voters(unit, &it))
+            sheet.is_some_and(|it| contest_rules.has_base_above_voters(unit, &it))
                 && self.accepted_codes(unit, head, end)?.is_empty(),
         )
     }
@@ -77,7 +80,7 @@ impl<T: Tables> View<'_, T> {
     ) -> Result<Vec<FindingCode>, Fault> {
         let mut codes = Vec::new();
         for (index, ()) in rows::TRAILS.with_prefix(self.tables, &Scope::Unit(unit.id.clone()))? {
-            if let Leaf::Review(review) = &*rows::content(self.tables, index)?
+            if let Leaf::Review(review) = &*rows::parsed_leaf(self.tables, index)?
                 && (review.of, &review.decision) == (head.hash, &Decision::Accept)
                 && index < end
                 && self.theft_revocation(index)?.is_none_or(|it| it >= end)

@@ -27,7 +27,7 @@ impl Reach {
     pub fn has_unit(&self, unit: &UnitId) -> bool {
         match self {
             Self::Nothing => false,
-            Self::Unit(own) => own == unit,
+            Self::Unit(own_unit) => own_unit == unit,
             Self::Everything => true,
         }
     }
@@ -72,7 +72,7 @@ impl<T: Tables> View<'_, T> {
 
     /// Whether a caller may read a leaf of the log.
     pub fn may_read(&self, reach: &Reach, index: LeafIndex) -> Result<bool, Fault> {
-        Ok(*reach == Reach::Everything || reach.has_leaf(&*rows::content(self.tables, index)?))
+        Ok(*reach == Reach::Everything || reach.has_leaf(&*rows::parsed_leaf(self.tables, index)?))
     }
 
     /// What a signed [`ReadRequest`] allows at the time `now`. `None` if its signature is not valid.

@@ -32,7 +32,7 @@ impl<T: Tables> View<'_, T> {
                     scope: narrower,
                     reported: 0,
                 };
-                exceptions.insert(row.by, exception);
+                exceptions.insert(row.leaf, exception);
             }
         }
         let roster = if exceptions.is_empty() {
@@ -41,8 +41,8 @@ impl<T: Tables> View<'_, T> {
             self.shared_roster()?
         };
         for unit in roster.iter().flat_map(|roster| roster.units()) {
-            let gate = gates::of_unit(self.tables, unit)?;
-            if let Some(exception) = gate.and_then(|row| exceptions.get_mut(&row.by))
+            let gate = gates::unit_gate(self.tables, unit)?;
+            if let Some(exception) = gate.and_then(|row| exceptions.get_mut(&row.leaf))
                 && self.head(&unit.id)?.is_some()
             {
                 exception.reported = exception.reported.saturating_add(1);
@@ -58,7 +58,7 @@ impl<T: Tables> View<'_, T> {
         for (other, row) in rows::GATES.all(self.tables)? {
             let is_wider = release == Release::Released && self.is_within(scope, &other)?;
             if row.release != release && (other == *scope || is_wider) {
-                overruled.push(row.by);
+                overruled.push(row.leaf);
             }
         }
         Ok(overruled)

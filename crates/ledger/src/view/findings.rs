@@ -56,7 +56,7 @@ pub struct ComparedFinding {
 }
 
 impl ComparedFinding {
-    const fn of_units(finding: Finding, units: Vec<UnitId>) -> Self {
+    const fn with_units(finding: Finding, units: Vec<UnitId>) -> Self {
         Self {
             finding,
             units,
@@ -64,7 +64,10 @@ impl ComparedFinding {
         }
     }
 
-    fn of_record(finding: fn(Vec<Difference>) -> Finding, differences: Vec<Difference>) -> Self {
+    fn with_differences(
+        finding: fn(Vec<Difference>) -> Finding,
+        differences: Vec<Difference>,
+    ) -> Self {
         Self {
             finding: finding(differences.clone()),
             units: Vec::new(),
@@ -83,8 +86,8 @@ impl<T: Tables> View<'_, T> {
             return Ok(Vec::new());
         };
         let rules = rules.of_unit(unit);
-        let mut findings = self.duplicates(unit, rules, worksheet)?;
-        findings.extend(self.other_records(unit, rules, (source.figures, worksheet))?);
+        let mut findings = self.duplicate_findings(unit, rules, worksheet)?;
+        findings.extend(self.record_findings(unit, rules, (source.figures, worksheet))?);
         Ok(findings)
     }
 
@@ -99,8 +102,8 @@ impl<T: Tables> View<'_, T> {
             (Some(head), Some(worksheet)) => self.findings_of_head(unit, sheet, head, worksheet)?,
             (Some(_) | None, _) => self.findings_without_report(unit, membership)?,
         };
-        if let Some(by) = sheet.changed_after {
-            let figures = format!("leaf {} changed figures that had been shown", by.get());
+        if let Some(leaf) = sheet.published_change {
+            let figures = format!("leaf {} changed figures that had been shown", leaf.get());
             let code = FindingCode::ChangedAfterPublication;
             findings.push(Finding::new(code, Vec::new(), figures));
         }
@@ -153,16 +156,16 @@ impl<T: Tables> View<'_, T> {
         };
         let rules = rules.of_unit(unit);
         let mut findings = caucus::findings(unit, rules, worksheet);
-        let duplicates = self.duplicates(unit, rules, worksheet)?;
+        let duplicates = self.duplicate_findings(unit, rules, worksheet)?;
         findings.extend(duplicates.into_iter().map(|it| it.finding));
-        for (group, _) in rows::WITHDRAWN.all(self.tables)? {
+        for (group, _) in rows::WITHDRAWALS.all(self.tables)? {
             findings.extend(Finding::withdrawn_group(rules, &group, worksheet));
         }
         for group in added_groups::missed_groups(self.tables, unit, rules, worksheet)? {
             findings.push(Finding::missing_group(rules, group));
         }
-        let from_records = self.other_records(unit, rules, (head.figures, worksheet))?;
-        findings.extend(from_records.into_iter().map(|it| it.finding));
+        let record_findings = self.record_findings(unit, rules, (head.figures, worksheet))?;
+        findings.extend(record_findings.into_iter().map(|it| it.finding));
         for key in self.doubted_keys(unit, sheet, head)? {
             findings.push(Finding::key_doubted(key.name.as_str()));
         }
@@ -172,44 +175,44 @@ impl<T: Tables> View<'_, T> {
         if let Some(review) = sheet.held_by {
             findings.push(Finding::held_by_review(&self.review_reason(review)?));
         }
-        if let Some(closed) = self.missed_close(sheet)? {
-            findings.push(Finding::late_report(head.figures.get(), closed.get()));
+        if let Some(close) = self.missed_close(sheet)? {
+            findings.push(Finding::late_report(head.figures.get(), close.get()));
         }
         Ok(findings)
     }
 
-    /// The findings for units with the same counts. For each print only the first [`count_hashes::MAX_PARTNERS`] units are
+    /// The findings for units with the same counts. For each hash only the first [`count_hashes::MAX_DUPLICATES`] units are
     /// compared.
-    fn duplicates(
+    fn duplicate_findings(
         &self,
         unit: &Unit,
         rules: &Rules,
         worksheet: &Worksheet,
     ) -> Result<Vec<ComparedFinding>, Fault> {
         let mut findings = Vec::new();
-        let partners = |print| -> Result<Vec<UnitId>, Fault> {
-            let partners = count_hashes::partners(self.tables, &unit.id, print)?;
-            Ok(partners.into_iter().map(|(partner, _)| partner).collect())
+        let duplicates = |hash| -> Result<Vec<UnitId>, Fault> {
+            let duplicates = count_hashes::duplicates(self.tables, &unit.id, hash)?;
+            Ok(duplicates.into_iter().map(|(unit, _)| unit).collect())
         };
         let hashes = CountHashes::new(rules, worksheet);
-        let same_row = partners(hashes.all)?;
-        for (column, print) in hashes.columns {
-            let mut same_half = partners(Some(print))?;
-            same_half.retain(|partner| !same_row.contains(partner));
-            if !same_half.is_empty() {
-                let finding = Finding::duplicate_half(rules, column, &same_half);
-                findings.push(ComparedFinding::of_units(finding, same_half));
+        let row_duplicates = duplicates(hashes.all)?;
+        for (column, hash) in hashes.columns {
+            let mut half_duplicates = duplicates(Some(hash))?;
+            half_duplicates.retain(|other| !row_duplicates.contains(other));
+            if !half_duplicates.is_empty() {
+                let finding = Finding::duplicate_half(rules, column, &half_duplicates);
+                findings.push(ComparedFinding::with_units(finding, half_duplicates));
             }
         }
-        if !same_row.is_empty() {
-            let finding = Finding::duplicate_row(rules, &same_row);
-            findings.push(ComparedFinding::of_units(finding, same_row));
+        if !row_duplicates.is_empty() {
+            let finding = Finding::duplicate_row(rules, &row_duplicates);
+            findings.push(ComparedFinding::with_units(finding, row_duplicates));
         }
         Ok(findings)
     }
 
     /// The findings for rivals and attestations that differ from the head, and for rivals that repeat it.
-    fn other_records(
+    fn record_findings(
         &self,
         unit: &Unit,
         rules: &Rules,
@@ -222,12 +225,12 @@ impl<T: Tables> View<'_, T> {
                 RivalStanding::Agrees if index == source => {}
                 RivalStanding::Agrees => {
                     let finding = Finding::reported_twice(index.get());
-                    findings.push(ComparedFinding::of_units(finding, Vec::new()));
+                    findings.push(ComparedFinding::with_units(finding, Vec::new()));
                 }
                 RivalStanding::Differs => {
                     let figures = rows::worksheet_of(self.tables, index)?.completed(rules);
                     let differences = caucus::differences(rules, head, &figures);
-                    findings.push(ComparedFinding::of_record(
+                    findings.push(ComparedFinding::with_differences(
                         Finding::rival_differs,
                         differences,
                     ));
@@ -241,7 +244,7 @@ impl<T: Tables> View<'_, T> {
             let mut newest_first = entries.iter().rev().map(|(_, entry)| entry);
             if let Some(entry) = newest_first.find(|it| second_entry::differs_from(it, head)) {
                 let differences = caucus::differences(rules, head, &entry.worksheet);
-                findings.push(ComparedFinding::of_record(
+                findings.push(ComparedFinding::with_differences(
                     Finding::attest_differs,
                     differences,
                 ));
@@ -257,10 +260,11 @@ impl<T: Tables> View<'_, T> {
         sheet: &SheetRow,
         head: &HeadRow,
     ) -> Result<BTreeSet<KeyReference>, Fault> {
-        let mut keys: BTreeSet<KeyReference> = second_entry::keys(&head.signers).cloned().collect();
+        let mut keys: BTreeSet<KeyReference> =
+            second_entry::keys_of(&head.signers).cloned().collect();
         for (_, rival) in rows::rivals(self.tables, &unit.id)? {
             if rival.standing == RivalStanding::Agrees {
-                keys.extend(second_entry::keys(&rival.signers).cloned());
+                keys.extend(second_entry::keys_of(&rival.signers).cloned());
             }
         }
         keys.extend(
@@ -291,15 +295,15 @@ impl<T: Tables> View<'_, T> {
         };
         Ok(match row.origin {
             HeadOrigin::Adopted => None,
-            HeadOrigin::Submitted | HeadOrigin::Taken => rows::CLOSED
+            HeadOrigin::Submitted | HeadOrigin::Taken => rows::FIRST_CLOSE
                 .get(self.tables)?
-                .filter(|closed| row.figures > *closed),
+                .filter(|close| row.figures > *close),
         })
     }
 
     /// The reason that a review states.
     fn review_reason(&self, review: LeafIndex) -> Result<String, Fault> {
-        let content = rows::content(self.tables, review)?;
+        let content = rows::parsed_leaf(self.tables, review)?;
         let Leaf::Review(review) = &*content else {
             return Ok(String::new());
         };

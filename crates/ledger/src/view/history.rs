@@ -54,14 +54,14 @@ impl<T: Tables> View<'_, T> {
     /// The figures that counted while this was a unit's head: those of its leaf, or of the record that a review took.
     pub fn figures_of(&self, head: &Head) -> Result<Option<Worksheet>, Fault> {
         let Head { index, hash, .. } = *head;
-        let leaf = rows::content_of(self.tables, &LeafRef { index, hash })?;
+        let leaf = rows::parsed_ref(self.tables, &LeafRef { index, hash })?;
         let Some(unit) = leaf.unit() else {
             return Ok(None);
         };
         let Leaf::Review(review) = &*leaf else {
             return leaf
                 .worksheet()
-                .map(|it| self.completed(unit, it))
+                .map(|it| self.complete_sheet(unit, it))
                 .transpose();
         };
         let Decision::Take(taken) = review.decision else {
@@ -69,7 +69,7 @@ impl<T: Tables> View<'_, T> {
         };
         let taken = rows::LEAF_HASHES.get(self.tables, &taken)?;
         let taken =
-            taken.map(|index| self.completed(unit, rows::worksheet_of(self.tables, index)?));
+            taken.map(|index| self.complete_sheet(unit, rows::worksheet_of(self.tables, index)?));
         taken.transpose()
     }
 
@@ -79,7 +79,7 @@ impl<T: Tables> View<'_, T> {
         if index.get() >= self.tree_size()?.get() {
             return Ok(None);
         }
-        Ok(rows::content(self.tables, index)?.reason().cloned())
+        Ok(rows::parsed_leaf(self.tables, index)?.reason().cloned())
     }
 
     /// Every leaf about a unit, in order: its own, and the publishes, holds, withdrawals and closes that concern its
@@ -87,7 +87,7 @@ impl<T: Tables> View<'_, T> {
     pub fn trail(&self, id: &UnitId) -> Result<Vec<LeafChange>, Fault> {
         let unit = match rows::UNITS.get(self.tables, id)? {
             Some(unit) => unit,
-            None => match rows::REMOVED.get(self.tables, id)? {
+            None => match rows::REMOVED_UNITS.get(self.tables, id)? {
                 Some(removed) => removed.unit()?,
                 None => return Ok(Vec::new()),
             },
@@ -112,14 +112,14 @@ impl<T: Tables> View<'_, T> {
 
     /// The trail without the leaves of other units. The trail has those if two units have reported the same counts.
     pub fn own_trail(&self, id: &UnitId) -> Result<Vec<LeafChange>, Fault> {
-        let mut own = Vec::new();
+        let mut unit_changes = Vec::new();
         for change in self.trail(id)? {
-            let leaf = rows::content_of(self.tables, &change.leaf)?;
+            let leaf = rows::parsed_ref(self.tables, &change.leaf)?;
             if leaf.unit().is_none_or(|unit| unit == id) {
-                own.push(change);
+                unit_changes.push(change);
             }
         }
-        Ok(own)
+        Ok(unit_changes)
     }
 
     /// A unit's newest report if operators have entered it, and whether its figures are those that count.
@@ -127,12 +127,12 @@ impl<T: Tables> View<'_, T> {
         let trail = rows::TRAILS.with_prefix(self.tables, &Scope::Unit(id.clone()))?;
         for (index, ()) in trail.into_iter().rev() {
             let leaf = rows::leaf_ref(self.tables, index)?;
-            if let Leaf::Submission(report) = &*rows::content_of(self.tables, &leaf)?
+            if let Leaf::Submission(report) = &*rows::parsed_ref(self.tables, &leaf)?
                 && report.unit == *id
             {
                 let head = rows::sheet(self.tables, id)?.head;
-                let counts = head.is_some_and(|head| head.figures == index);
-                return Ok(report.channel.map(|_| (leaf, counts)));
+                let is_current = head.is_some_and(|head| head.figures == index);
+                return Ok(report.channel.map(|_| (leaf, is_current)));
             }
         }
         Ok(None)

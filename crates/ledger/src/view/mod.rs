@@ -166,8 +166,8 @@ impl<'a, T: Tables> View<'a, T> {
     /// The leaves with this short code: none or one. There are more only if a signer deliberately made two notes with
     /// the same code.
     pub fn leaves_by_code(&self, code: &ShortCode) -> Result<Vec<LeafRef>, Fault> {
-        let found = rows::LEAF_HASHES.under(self.tables, code.prefix(), usize::MAX)?;
-        let leaves = found.into_iter();
+        let matches = rows::LEAF_HASHES.scan(self.tables, code.prefix(), usize::MAX)?;
+        let leaves = matches.into_iter();
         Ok(leaves
             .map(|(hash, index)| LeafRef { index, hash })
             .collect())
@@ -259,8 +259,8 @@ impl<'a, T: Tables> View<'a, T> {
         let Some(rules) = self.shared_rules()? else {
             return Ok(None);
         };
-        let parts = self.results_of_parts(&rules, basis)?;
-        Ok(Some(totals::joined(&rules, basis, parts)))
+        let contests = self.contest_results(&rules, basis)?;
+        Ok(Some(totals::join_contests(&rules, basis, contests)))
     }
 
     /// As [`View::results`], [without the test line](Results::counted). People read these.
@@ -269,12 +269,12 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(results.map(|(results, roster)| results.counted(&roster)))
     }
 
-    fn results_of_parts<'r>(
+    fn contest_results<'r>(
         &self,
         rules: &'r Rules,
         basis: Basis,
     ) -> Result<Vec<(&'r Rules, Results)>, Fault> {
-        totals::results(self.tables, rules, basis).map_err(|stop| match stop {
+        totals::results(self.tables, rules, basis).map_err(|error| match error {
             ApplyError::Fault(fault) => fault,
             ApplyError::Refused(_) => Fault::Corrupt {
                 table: Table::CountyTotal,
@@ -286,7 +286,7 @@ impl<'a, T: Tables> View<'a, T> {
     /// How many units are under review, by county and by pool. For reported and verified units see `units` of the
     /// [`totals`](View::totals) on that basis.
     pub fn held(&self) -> Result<HeldUnits, Fault> {
-        totals::held(self.tables, self.contest)
+        totals::held_units(self.tables, self.contest)
     }
 
     /// The common denominator of the counties' ratios. `None` before the first manifest.
@@ -304,8 +304,8 @@ impl<'a, T: Tables> View<'a, T> {
     pub fn shared_roster(&self) -> Result<Option<Arc<Roster>>, Fault> {
         if self.contest.is_some() {
             let whole = self.of_contest(None).shared_roster()?;
-            let part = whole.map(|whole| self.roster_part(&whole)).transpose()?;
-            return Ok(part.flatten().map(Arc::new));
+            let contest_roster = whole.map(|whole| self.contest_roster(&whole)).transpose()?;
+            return Ok(contest_roster.flatten().map(Arc::new));
         }
         if let Some(roster) = self.tables.kept_roster() {
             return Ok(Some(roster));
@@ -338,10 +338,10 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// As [`View::rules`], without a copy.
     pub fn shared_rules(&self) -> Result<Option<Arc<Rules>>, Fault> {
-        let whole = rows::rules(self.tables)?;
+        let all_rules = rows::rules(self.tables)?;
         Ok(match self.contest {
-            None => whole,
-            Some(contest) => whole.and_then(|whole| whole.part(contest).cloned()),
+            None => all_rules,
+            Some(contest) => all_rules.and_then(|all_rules| all_rules.part(contest).cloned()),
         })
     }
 
@@ -392,8 +392,8 @@ impl<'a, T: Tables> View<'a, T> {
     /// Those keys of [`View::keys_of`] that have this name. It reads no other key.
     pub fn keys_named(&self, role: Role, name: &str) -> Result<Vec<String>, Fault> {
         let place = Place::Role(role);
-        let named = rows::keys_named(self.tables, name)?.into_iter();
-        let active = named.filter(|(_, row)| row.is_active(&place));
+        let keys = rows::keys_named(self.tables, name)?.into_iter();
+        let active = keys.filter(|(_, row)| row.is_active(&place));
         Ok(active.map(|(_, row)| row.vkey.text).collect())
     }
 
@@ -403,22 +403,22 @@ impl<'a, T: Tables> View<'a, T> {
         let name = keys::slot_name(self.tables, unit, slot)?;
         let unit = unit.clone();
         let place = Place::Slot { unit, slot };
-        let named = rows::keys_named(self.tables, &name)?.into_iter();
-        let suspended = named.filter(|(_, row)| row.is_suspended(&place));
+        let keys = rows::keys_named(self.tables, &name)?.into_iter();
+        let suspended = keys.filter(|(_, row)| row.is_suspended(&place));
         Ok(suspended.map(|(key, _)| key).collect())
     }
 
     /// The keys of this name that may sign now.
     pub fn keys_in_force(&self, name: &str) -> Result<Vec<KeyReference>, Fault> {
-        let named = rows::keys_named(self.tables, name)?.into_iter();
-        let in_force = named.filter(|(_, row)| row.is_in_force());
+        let keys = rows::keys_named(self.tables, name)?.into_iter();
+        let in_force = keys.filter(|(_, row)| row.is_in_force());
         Ok(in_force.map(|(key, _)| key).collect())
     }
 
     /// Whether a key of this name was revoked.
     pub fn knows_revoked_key_named(&self, name: &str) -> Result<bool, Fault> {
-        let mut named = rows::keys_named(self.tables, name)?.into_iter();
-        Ok(named.any(|(_, row)| row.revoked.is_some()))
+        let mut keys = rows::keys_named(self.tables, name)?.into_iter();
+        Ok(keys.any(|(_, row)| row.revoked.is_some()))
     }
 
     /// The keys that may sign for a unit now, as text: its chair's, the spare's, the secretary's.
@@ -429,8 +429,8 @@ impl<'a, T: Tables> View<'a, T> {
         let mut keys = Vec::new();
         for slot in [Slot::A, Slot::B, Slot::S] {
             let name = alloc::format!("{election}/{unit}/{slot}");
-            let named = rows::keys_named(self.tables, &name)?.into_iter();
-            let in_force = named.filter(|(_, row)| row.is_in_force());
+            let named_keys = rows::keys_named(self.tables, &name)?.into_iter();
+            let in_force = named_keys.filter(|(_, row)| row.is_in_force());
             keys.extend(in_force.map(|(_, row)| row.vkey.text));
         }
         Ok(keys)
@@ -450,14 +450,14 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// A unit's key with this public half, whether it may still sign or not. The card itself does not say that.
-    pub fn key_on_card(&self, public: &[u8; 32]) -> Result<Option<KeyReference>, Fault> {
-        let tagged_key: Vec<u8> = [1].iter().chain(public).copied().collect();
-        let public = b64::encode(&tagged_key);
+    pub fn key_on_card(&self, public_key: &[u8; 32]) -> Result<Option<KeyReference>, Fault> {
+        let tagged_key: Vec<u8> = [1].iter().chain(public_key).copied().collect();
+        let public_key = b64::encode(&tagged_key);
         let keys = rows::KEYS.all(self.tables)?.into_iter();
         let mut unit_keys = keys.filter(|(_, row)| {
             let is_of_unit = |place: &Place| matches!(place, Place::Slot { .. });
             row.grants.iter().any(|grant| is_of_unit(&grant.place))
-                && keys::public_part(&row.vkey.text) == Some(public.as_str())
+                && keys::public_part(&row.vkey.text) == Some(public_key.as_str())
         });
         Ok(unit_keys.next().map(|(key, _)| key))
     }
@@ -480,7 +480,7 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// The leaf that closed the night, if it is closed.
     pub fn closed(&self) -> Result<Option<LeafIndex>, Fault> {
-        rows::CLOSED.get(self.tables)
+        rows::FIRST_CLOSE.get(self.tables)
     }
 
     /// The leaf digest after the first `size` leaves. `None` if the tree is smaller.
@@ -510,7 +510,7 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// How many authentic notes were refused, by refusal code.
     pub fn refused_counts(&self) -> Result<Vec<(String, u64)>, Fault> {
-        rows::REFUSED_COUNTS.all(self.tables)
+        rows::REFUSALS_BY_CODE.all(self.tables)
     }
 }
 

@@ -81,16 +81,17 @@ impl<T: Tables> View<'_, T> {
         let head = sheet.head.as_ref();
         let figures = head.map(|head| rows::figures_of(self.tables, head));
         let figures = figures.transpose()?;
-        let mut compared = Vec::new();
+        let mut comparisons = Vec::new();
         for index in self.trusted_records(unit, &sheet)? {
-            let leaf = rows::content(self.tables, index)?;
-            compared.push((index, compare(&leaf, figures.as_ref(), unit, &rules)));
+            let leaf = rows::parsed_leaf(self.tables, index)?;
+            comparisons.push((index, compare(&leaf, figures.as_ref(), unit, &rules)));
         }
         let agreed_before_review = |(index, it): &(LeafIndex, _)| {
-            matches!(it, Some((Channel::Paper, Comparison::Equal))) && Some(*index) < sheet.accepted
+            matches!(it, Some((Channel::Paper, Comparison::Equal)))
+                && Some(*index) < sheet.accepted_by
         };
-        let is_mistyped = compared.iter().any(agreed_before_review);
-        for (index, comparison) in compared.into_iter().rev() {
+        let is_mistyped = comparisons.iter().any(agreed_before_review);
+        for (index, comparison) in comparisons.into_iter().rev() {
             let (state, overruled_by) = match comparison {
                 Some((Channel::Paper, Comparison::Differs(code))) => {
                     match self.accepted_after(&sheet, code, index)? {
@@ -117,7 +118,7 @@ impl<T: Tables> View<'_, T> {
 
     /// The leaves of the current figures, the rivals and the second entries, ascending, without those of stolen keys.
     fn trusted_records(&self, unit: &Unit, sheet: &SheetRow) -> Result<Vec<LeafIndex>, Fault> {
-        let keys = |signers: &[Signer]| second_entry::keys(signers).cloned().collect();
+        let keys = |signers: &[Signer]| second_entry::keys_of(signers).cloned().collect();
         let mut signers = self.newest_sheet_entries(&unit.id)?;
         if let Some(head) = &sheet.head {
             signers
@@ -144,7 +145,7 @@ impl<T: Tables> View<'_, T> {
     ) -> Result<BTreeMap<LeafIndex, Vec<KeyReference>>, Fault> {
         let mut newest = BTreeMap::new();
         for (index, ()) in rows::TRAILS.with_prefix(self.tables, &Scope::Unit(unit.clone()))? {
-            if let Leaf::Attest(attest) = &*rows::content(self.tables, index)?
+            if let Leaf::Attest(attest) = &*rows::parsed_leaf(self.tables, index)?
                 && attest.unit == *unit
                 && matches!(attest.channel, Channel::Paper | Channel::Photo)
             {

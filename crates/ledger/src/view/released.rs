@@ -65,15 +65,15 @@ impl<T: Tables> View<'_, T> {
     pub fn gate(&self, scope: &Scope) -> Result<GateView, Fault> {
         let row = match scope {
             Scope::All => rows::GATES.get(self.tables, scope)?,
-            Scope::County(county) => gates::of_county(self.tables, county)?,
+            Scope::County(county) => gates::county_gate(self.tables, county)?,
             Scope::Unit(id) => match rows::UNITS.get(self.tables, id)? {
-                Some(unit) => gates::of_unit(self.tables, &unit)?,
+                Some(unit) => gates::unit_gate(self.tables, &unit)?,
                 None => rows::GATES.get(self.tables, scope)?,
             },
         };
         Ok(GateView {
             release: gate_release(row),
-            by: row.map(|row| row.by),
+            by: row.map(|row| row.leaf),
         })
     }
 
@@ -126,12 +126,12 @@ impl<T: Tables> View<'_, T> {
             let results = sums.results(basis, roster.counties(), rules, scale);
             return Ok(results.map_err(|_| TOO_LARGE)?.counted(roster));
         }
-        let mut parts = Vec::new();
-        for part in rules.parts() {
-            let released = self.of_part(part).released_results(basis)?;
-            parts.extend(released.map(|released| (part, released.results)));
+        let mut contests = Vec::new();
+        for contest_rules in rules.parts() {
+            let released = self.with_rules(contest_rules).released_results(basis)?;
+            contests.extend(released.map(|released| (contest_rules, released.results)));
         }
-        Ok(Results::of_parts(basis, parts))
+        Ok(Results::of_parts(basis, contests))
     }
 
     /// How many released units the sums on one basis include. On the verified basis only verified units count.
@@ -192,7 +192,7 @@ impl<T: Tables> View<'_, T> {
         }
         let mut counties = BTreeMap::new();
         for county in inputs.roster.counties() {
-            let gate = gate_release(gates::of_county(self.tables, &county.id)?);
+            let gate = gate_release(gates::county_gate(self.tables, &county.id)?);
             if gate == Release::Withheld {
                 county_sums.remove(&county.id);
             }

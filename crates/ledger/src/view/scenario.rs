@@ -25,7 +25,7 @@ pub struct Scenario {
     scale: Scale,
     totals: Totals,
     withdrawn: Vec<(GroupId, LeafIndex)>,
-    doubted: BTreeMap<UnitId, (Unit, Worksheet)>,
+    doubted_sheets: BTreeMap<UnitId, (Unit, Worksheet)>,
 }
 
 impl Scenario {
@@ -43,12 +43,12 @@ impl Scenario {
         let withdrawn: Vec<GroupId> = withdrawn
             .filter_map(|(id, _)| rules.part_group(id))
             .collect();
-        let worth = |(unit, sheet): &(Unit, Worksheet)| {
+        let sdes = |(unit, sheet): &(Unit, Worksheet)| {
             caucus::unit_sdes(unit, sheet, totals, roster, rules)
         };
-        let worth: Vec<_> = self.doubted.values().map(worth).collect();
-        let sheets = self.doubted.values().zip(&worth);
-        let sheets = sheets.map(|((unit, sheet), worth)| (unit, worth, sheet));
+        let sdes: Vec<_> = self.doubted_sheets.values().map(sdes).collect();
+        let sheets = self.doubted_sheets.values().zip(&sdes);
+        let sheets = sheets.map(|((unit, sheet), sdes)| (unit, sdes, sheet));
         Ranking::of_contest((rules, roster), &results, &withdrawn, sheets)
     }
 
@@ -75,20 +75,20 @@ impl Scenario {
         if old == new || roster.is_test_line(unit) {
             return Ok(false);
         }
-        let counted = |sheet: Option<Worksheet>| {
+        let basis_sheet = |sheet: Option<Worksheet>| {
             Basis::Reported.sheet(rules, unit, &sheet?, Standing::Received)
         };
-        if let Some(sheet) = counted(old) {
+        if let Some(sheet) = basis_sheet(old) {
             totals
                 .remove(unit, &sheet, rules, roster, scale)
                 .map_err(corrupt)?;
         }
-        if let Some(sheet) = counted(new) {
+        if let Some(sheet) = basis_sheet(new) {
             totals
                 .add(unit, &sheet, rules, roster, scale)
                 .map_err(corrupt)?;
         }
-        self.doubted.remove(&unit.id);
+        self.doubted_sheets.remove(&unit.id);
         Ok(true)
     }
 
@@ -96,10 +96,10 @@ impl Scenario {
     fn set_doubt(&mut self, unit: &Unit, sheet: Option<Worksheet>) -> bool {
         match sheet.and_then(|it| it.part(&self.rules)) {
             Some(sheet) => self
-                .doubted
+                .doubted_sheets
                 .insert(unit.id.clone(), (unit.clone(), sheet))
                 .is_none(),
-            None => self.doubted.remove(&unit.id).is_some(),
+            None => self.doubted_sheets.remove(&unit.id).is_some(),
         }
     }
 }
@@ -119,7 +119,7 @@ impl<T: Tables> View<'_, T> {
             totals: Totals::of_areas(counties, pools, (&rules, &roster, &scale))
                 .map_err(corrupt)?,
             withdrawn: self.withdrawals()?,
-            doubted: BTreeMap::new(),
+            doubted_sheets: BTreeMap::new(),
             roster: Arc::clone(&roster),
             rules,
             scale,
@@ -134,7 +134,9 @@ impl<T: Tables> View<'_, T> {
 
     /// Takes back a leaf, after all later ones. Returns the precincts that it had changed in the scenario's contest.
     pub fn undo(&self, scenario: &mut Scenario, leaf: LeafIndex) -> Result<Vec<Unit>, Fault> {
-        scenario.withdrawn.retain(|(_, by)| *by != leaf);
+        scenario
+            .withdrawn
+            .retain(|(_, withdrawal)| *withdrawal != leaf);
         let mut changed = Vec::new();
         for change in self
             .unit_changes(leaf)?
@@ -149,13 +151,13 @@ impl<T: Tables> View<'_, T> {
                 self.sheet_of(change.before.head)?,
                 self.sheet_of(change.after.head)?,
             );
-            let has_moved = scenario.exchange(&unit, after.as_ref(), before.as_ref())?;
-            let doubted = change
+            let has_changed = scenario.exchange(&unit, after.as_ref(), before.as_ref())?;
+            let in_doubt = change
                 .before
                 .head
                 .map(|head| self.was_in_doubt(&unit, &head, leaf));
-            let was_in_doubt = doubted.transpose()? == Some(true);
-            if scenario.set_doubt(&unit, before.filter(|_| was_in_doubt)) || has_moved {
+            let was_in_doubt = in_doubt.transpose()? == Some(true);
+            if scenario.set_doubt(&unit, before.filter(|_| was_in_doubt)) || has_changed {
                 changed.push(unit);
             }
         }
@@ -174,19 +176,19 @@ impl<T: Tables> View<'_, T> {
         Ok(Some((scenario, changed)))
     }
 
-    /// A certification `by` covers the figures of its `totals`, and the reviews up to itself.
+    /// A `certification` covers the figures of its `totals`, and the reviews up to itself.
     pub(super) fn rewind_to(
         &self,
         scenario: &mut Scenario,
         totals: LeafIndex,
-        by: LeafIndex,
+        certification: LeafIndex,
     ) -> Result<Vec<Unit>, Fault> {
         let mut changed = BTreeMap::new();
         for leaf in (totals.get()..self.tree_size()?.get())
             .rev()
             .map(LeafIndex::new)
         {
-            if leaf > by || self.moves_figures(leaf)? {
+            if leaf > certification || self.changes_figures(leaf)? {
                 let units = self.undo(scenario, leaf)?.into_iter();
                 changed.extend(units.map(|unit| (unit.id.clone(), unit)));
             }
@@ -194,7 +196,7 @@ impl<T: Tables> View<'_, T> {
         Ok(changed.into_values().collect())
     }
 
-    fn moves_figures(&self, leaf: LeafIndex) -> Result<bool, Fault> {
+    fn changes_figures(&self, leaf: LeafIndex) -> Result<bool, Fault> {
         for change in self.unit_changes(leaf)? {
             let (before, after) = (change.before.head, change.after.head);
             if before != after && self.sheet_of(before)? != self.sheet_of(after)? {

@@ -52,7 +52,7 @@ impl<T: Tables> View<'_, T> {
                 unit,
                 standing: sheet.standing(),
                 release: gate.map_or(Release::Withheld, |(_, row)| row.release),
-                decided_by: gate.map(|(scope, row)| (scope.clone(), row.by)),
+                decided_by: gate.map(|(scope, row)| (scope.clone(), row.leaf)),
                 is_impossible: is_impossible && self.has_impossible_cells(unit)?,
             })
         });
@@ -72,23 +72,24 @@ impl<T: Tables> View<'_, T> {
     /// Whether such a contradiction is open. Once reviewers have accepted it, no later record opens it again.
     pub fn has_open_contradiction(&self, unit: &Unit) -> Result<bool, Fault> {
         let findings = self.findings(&unit.id)?.into_iter();
-        let mut open = findings.filter(|it| it.state == FindingState::Open);
-        let is_own = |cells: &[_]| self.contest.is_none() || !cells.is_empty();
-        Ok(open.any(|it| it.finding.code.is_impossible() && is_own(&it.finding.cells)))
+        let mut open_findings = findings.filter(|it| it.state == FindingState::Open);
+        let is_in_contest = |cells: &[_]| self.contest.is_none() || !cells.is_empty();
+        Ok(open_findings
+            .any(|it| it.finding.code.is_impossible() && is_in_contest(&it.finding.cells)))
     }
 
     /// The withdrawals of the whole election, each with its leaf.
     pub fn withdrawals(&self) -> Result<Vec<(GroupId, LeafIndex)>, Fault> {
-        rows::WITHDRAWN.all(self.tables)
+        rows::WITHDRAWALS.all(self.tables)
     }
 
     /// The groups that have withdrawn, ascending.
     pub fn withdrawn_groups(&self) -> Result<Vec<GroupId>, Fault> {
-        let all = self.withdrawals()?.into_iter();
+        let withdrawals = self.withdrawals()?.into_iter();
         let Some(rules) = self.shared_rules()? else {
             return Ok(Vec::new());
         };
-        let own = all.filter_map(|(group, _)| rules.part_group(&group));
-        Ok(own.collect())
+        let groups = withdrawals.filter_map(|(group, _)| rules.part_group(&group));
+        Ok(groups.collect())
     }
 }

@@ -14,8 +14,7 @@ use super::membership::Membership;
 use crate::gates;
 use crate::outcome::{Head, LeafRef};
 use crate::rows::{
-    self, CountKind, HeadOrigin, OtherRecords, Release, RemovedRow, RivalRow, RivalStanding,
-    SheetRow, Signer,
+    self, CountKind, HeadOrigin, OtherRecords, Release, RivalRow, RivalStanding, SheetRow, Signer,
 };
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
@@ -187,8 +186,8 @@ impl Mark {
         }
     }
 
-    const fn from_bool(set: bool) -> Self {
-        if set { Self::Set } else { Self::Unset }
+    const fn from_bool(is_set: bool) -> Self {
+        if is_set { Self::Set } else { Self::Unset }
     }
 }
 
@@ -196,20 +195,22 @@ impl<T: Tables> View<'_, T> {
     /// Everything recorded about a unit. `None` if the roster never had it, or if it lacks this view's contest.
     pub fn unit(&self, id: &UnitId) -> Result<Option<UnitView>, Fault> {
         if self.contest.is_some() {
-            let (Some(unit), Some(part)) = (self.of_contest(None).unit(id)?, self.shared_rules()?)
+            let (Some(unit), Some(rules)) = (self.of_contest(None).unit(id)?, self.shared_rules()?)
             else {
                 return Ok(None);
             };
-            return Ok(self.includes_unit(&unit.unit)?.then(|| unit.part(&part)));
+            return Ok(self
+                .includes_unit(&unit.unit)?
+                .then(|| unit.for_contest(&rules)));
         }
         if let Some(unit) = rows::UNITS.get(self.tables, id)? {
             return self.unit_view(unit, Membership::InForce).map(Some);
         }
-        let Some(removed) = rows::REMOVED.get(self.tables, id)? else {
+        let Some(removed) = rows::REMOVED_UNITS.get(self.tables, id)? else {
             return Ok(None);
         };
         let unit = removed.unit()?;
-        let RemovedRow { by, into, .. } = removed;
+        let (by, into) = (removed.leaf, removed.merged_into);
         let membership = match into {
             None => Membership::Closed { by },
             Some(into) => Membership::Merged { by, into },
@@ -220,7 +221,7 @@ impl<T: Tables> View<'_, T> {
     /// Whether the roster has or had the unit. Unlike [`View::unit`] it reads no other unit.
     pub fn knows_unit(&self, id: &UnitId) -> Result<bool, Fault> {
         Ok(rows::UNITS.get(self.tables, id)?.is_some()
-            || rows::REMOVED.get(self.tables, id)?.is_some())
+            || rows::REMOVED_UNITS.get(self.tables, id)?.is_some())
     }
 
     /// All findings of a unit, those of its sheet first. Empty if the roster never had it.
@@ -256,8 +257,8 @@ impl<T: Tables> View<'_, T> {
             release: gates::release_of(tables, &unit)?,
             worksheet: worksheet.zip(rules).map(|(it, rules)| it.completed(rules)),
             held_for: sheet.held_for,
-            witnesses: sheet.witnesses,
-            accepted: sheet.accepted,
+            witnesses: sheet.confirmations,
+            accepted: sheet.accepted_by,
             disputes,
             counts_again,
             membership,
@@ -271,12 +272,12 @@ impl<T: Tables> View<'_, T> {
         disputes: &[DisputeView],
         counts_again: &[CountAgainView],
     ) -> Result<Marks, Fault> {
-        let counted = |kind| Mark::from_bool(counts_again.iter().any(|count| count.kind == kind));
+        let has_kind = |kind| Mark::from_bool(counts_again.iter().any(|count| count.kind == kind));
         Ok(Marks {
             corrected: Mark::from_bool(sheet.head().is_some_and(|head| head.seq > 1)),
             disputed: Mark::from_bool(disputes.iter().any(|dispute| dispute.answer.is_none())),
-            recanvassed: counted(CountKind::Recanvass),
-            recounted: counted(CountKind::Recount),
+            recanvassed: has_kind(CountKind::Recanvass),
+            recounted: has_kind(CountKind::Recount),
             late: Mark::from_bool(self.missed_close(sheet)?.is_some()),
         })
     }
@@ -308,7 +309,7 @@ impl<T: Tables> View<'_, T> {
             return Ok(views);
         };
         for (signer, leaf) in rows::attests(self.tables, &unit.id)? {
-            let content = rows::content(self.tables, leaf)?;
+            let content = rows::parsed_leaf(self.tables, leaf)?;
             let Leaf::Attest(attest) = &*content else {
                 continue;
             };
@@ -339,8 +340,8 @@ impl<T: Tables> View<'_, T> {
                     index,
                     hash: row.hash,
                 },
-                of: row.of,
-                by: row.by,
+                of: row.head_hash,
+                by: row.signer,
                 answer: row.answer,
             })
             .collect())

@@ -3,10 +3,10 @@
 use pdf_writer::Content;
 use pdf_writer::types::LineCapStyle;
 
-use super::layout::{Area, HEIGHT, WIDTH, count};
+use super::layout::{HEIGHT, Rect, WIDTH, len_u16};
 use crate::Paper;
 use crate::fonts::{Fonts, Typeface};
-use crate::page::{text_width, wrapped};
+use crate::page::{text_width, wrap_lines};
 
 pub(super) const BLACK: f32 = 0.0;
 
@@ -17,7 +17,7 @@ pub(super) const GREY: f32 = 0.5;
 pub(super) const LEADING: f32 = 1.2;
 
 /// Longer words are broken. Every id is shorter.
-const LONGEST_WORD: usize = 36;
+const MAX_WORD_LENGTH: usize = 36;
 
 pub(super) struct Canvas<'f> {
     pub(super) fonts: &'f mut Fonts,
@@ -42,13 +42,13 @@ impl<'f> Canvas<'f> {
         self.content.finish().into_vec()
     }
 
-    pub(super) fn fill(&mut self, shade: f32, areas: impl IntoIterator<Item = Area>) {
+    pub(super) fn fill(&mut self, shade: f32, areas: impl IntoIterator<Item = Rect>) {
         self.content.set_fill_gray(shade);
         self.add_rects(areas).fill_nonzero().set_fill_gray(BLACK);
     }
 
     /// Draws white boxes to write in.
-    pub(super) fn boxes(&mut self, areas: impl IntoIterator<Item = Area>) {
+    pub(super) fn boxes(&mut self, areas: impl IntoIterator<Item = Rect>) {
         self.content.set_fill_gray(1.0).set_stroke_gray(GREY);
         self.add_rects(areas)
             .fill_nonzero_and_stroke()
@@ -56,7 +56,7 @@ impl<'f> Canvas<'f> {
     }
 
     /// Draws a dashed line around an area.
-    pub(super) fn cutting_line(&mut self, area: Area) {
+    pub(super) fn cutting_line(&mut self, area: Rect) {
         self.content
             .save_state()
             .set_stroke_gray(BLACK)
@@ -65,7 +65,7 @@ impl<'f> Canvas<'f> {
     }
 
     /// Draws the lower edge of an area.
-    pub(super) fn underline(&mut self, shade: f32, area: Area) {
+    pub(super) fn underline(&mut self, shade: f32, area: Rect) {
         let y = -area.y - area.height;
         self.content
             .set_stroke_gray(shade)
@@ -75,18 +75,18 @@ impl<'f> Canvas<'f> {
     }
 
     /// Writes a text at the left of an area, centred in its height. A line feed begins a new line.
-    pub(super) fn text(&mut self, kind: Typeface, largest: f32, area: Area, text: &str) {
-        let (size, lines) = fit(self.fonts, largest, area, text);
-        let mut top = area.y + (area.height - f32::from(count(&lines)) * size * LEADING) / 2.0;
+    pub(super) fn text(&mut self, typeface: Typeface, max_size: f32, area: Rect, text: &str) {
+        let (size, lines) = fit_text(self.fonts, max_size, area, text);
+        let mut top = area.y + (area.height - f32::from(len_u16(&lines)) * size * LEADING) / 2.0;
         for line in lines {
-            self.show(kind, size, area.x, top + 0.93 * size, &line);
+            self.show(typeface, size, area.x, top + 0.93 * size, &line);
             top += size * LEADING;
         }
     }
 
     /// Writes digits in blue in the middle of a box.
-    pub(super) fn ink(&mut self, area: Area, digits: &str) {
-        let width = 0.556 * f32::from(count(digits.as_bytes()));
+    pub(super) fn write_digits(&mut self, area: Rect, digits: &str) {
+        let width = 0.556 * f32::from(len_u16(digits.as_bytes()));
         let size = (0.85 * area.height).min(area.width / width);
         let (x, y) = (
             area.x + (area.width - width * size) / 2.0,
@@ -98,7 +98,7 @@ impl<'f> Canvas<'f> {
     }
 
     /// Covers most of an area with a slanted smear of ink.
-    pub(super) fn blot(&mut self, area: Area) {
+    pub(super) fn blot(&mut self, area: Rect) {
         let inner = area.inset(area.height / 2.0, area.height * 0.42);
         self.content
             .save_state()
@@ -111,12 +111,12 @@ impl<'f> Canvas<'f> {
             .restore_state();
     }
 
-    fn show(&mut self, kind: Typeface, size: f32, x: f32, baseline: f32, text: &str) {
+    fn show(&mut self, typeface: Typeface, size: f32, x: f32, baseline: f32, text: &str) {
         self.fonts
-            .show(&mut self.content, kind, size, (x, -baseline), text);
+            .write_text(&mut self.content, typeface, size, (x, -baseline), text);
     }
 
-    fn add_rects(&mut self, areas: impl IntoIterator<Item = Area>) -> &mut Content {
+    fn add_rects(&mut self, areas: impl IntoIterator<Item = Rect>) -> &mut Content {
         for area in areas {
             self.content
                 .rect(area.x, -area.y - area.height, area.width, area.height);
@@ -126,7 +126,7 @@ impl<'f> Canvas<'f> {
 }
 
 /// The largest type in which a text fits into an area, and its lines.
-pub(super) fn fit(fonts: &Fonts, mut size: f32, area: Area, text: &str) -> (f32, Vec<String>) {
+pub(super) fn fit_text(fonts: &Fonts, mut size: f32, area: Rect, text: &str) -> (f32, Vec<String>) {
     loop {
         let width = area.width / size;
         let is_narrow = |line: &str| text_width(fonts, line) <= width;
@@ -135,22 +135,22 @@ pub(super) fn fit(fonts: &Fonts, mut size: f32, area: Area, text: &str) -> (f32,
             if is_narrow(paragraph) {
                 lines.push(paragraph.to_owned());
             } else {
-                let broken = wrapped(fonts, &with_short_words(paragraph), width);
-                fits &= broken.iter().all(|line| is_narrow(line));
-                lines.extend(broken);
+                let wrapped_lines = wrap_lines(fonts, &break_long_words(paragraph), width);
+                fits &= wrapped_lines.iter().all(|line| is_narrow(line));
+                lines.extend(wrapped_lines);
             }
         }
-        if size < 1.0 || fits && f32::from(count(&lines)) * size * LEADING <= area.height {
+        if size < 1.0 || fits && f32::from(len_u16(&lines)) * size * LEADING <= area.height {
             return (size, lines);
         }
         size -= 0.5;
     }
 }
 
-fn with_short_words(text: &str) -> String {
+fn break_long_words(text: &str) -> String {
     let letters: Vec<char> = text.chars().collect();
     let words = letters
         .split(|letter| *letter == ' ')
-        .flat_map(|word| word.chunks(LONGEST_WORD));
+        .flat_map(|word| word.chunks(MAX_WORD_LENGTH));
     words.map(String::from_iter).collect::<Vec<_>>().join(" ")
 }

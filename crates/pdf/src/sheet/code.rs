@@ -27,14 +27,14 @@ use receipt::Fingerprint;
 
 use super::SheetPage;
 use super::canvas::{BLACK, Canvas};
-use super::layout::{Area, CODE, Grid, HEIGHT, MARK_SIDE, WIDTH, count};
-use crate::qr::TooLarge;
+use super::layout::{Grid, HEIGHT, MARK_SIDE, QR_AREA, Rect, WIDTH, len_u16};
+use crate::qr::QrTooLarge;
 
 impl SheetPage<'_> {
-    pub(super) fn draw_code(&self, canvas: &mut Canvas<'_>) -> Result<(), TooLarge> {
+    pub(super) fn draw_marks_and_qr(&self, canvas: &mut Canvas<'_>) -> Result<(), QrTooLarge> {
         let corners = [(0, 0), (WIDTH, 0), (0, HEIGHT), (WIDTH, HEIGHT)];
         let mark = |(x, y)| {
-            Area::new(
+            Rect::new(
                 f32::from(x) - MARK_SIDE / 2.0,
                 f32::from(y) - MARK_SIDE / 2.0,
                 MARK_SIDE,
@@ -43,12 +43,12 @@ impl SheetPage<'_> {
         };
         canvas.fill(BLACK, corners.map(mark));
         // Version 4 has room for the longest id of a unit.
-        let code = self.code(3).or_else(|_| self.code(4));
-        canvas.fill(BLACK, dark_runs(&code.map_err(|_| TooLarge)?));
+        let qr = self.qr_code(3).or_else(|_| self.qr_code(4));
+        canvas.fill(BLACK, dark_runs(&qr.map_err(|_| QrTooLarge)?));
         Ok(())
     }
 
-    fn code(&self, version: i16) -> QrResult<QrCode> {
+    fn qr_code(&self, version: i16) -> QrResult<QrCode> {
         let fingerprint = Fingerprint::of(*self.election.genesis())
             .to_string()
             .replace('-', "");
@@ -74,44 +74,44 @@ impl SheetPage<'_> {
             .iter()
             .map(|group| group.id.as_str())
             .collect();
-        let (groups, [check, more, ..]) = (
+        let (group_count, [hash_high, hash_low, ..]) = (
             ids.len(),
             *merkle::sha256(ids.join(" ").as_bytes()).as_bytes(),
         );
         let Grid {
             page,
             pages,
-            first,
+            first_row,
             rows,
             top,
             pitch,
             width,
             ..
         } = self.grid;
-        let list = if self.rules.has_contests() {
+        let list_digits = if self.rules.has_contests() {
             format!(
-                "{groups:03}{:05}{first:03}",
-                u16::from_be_bytes([check, more])
+                "{group_count:03}{:05}{first_row:03}",
+                u16::from_be_bytes([hash_high, hash_low])
             )
         } else {
-            format!("{groups:02}{check:03}{first:02}")
+            format!("{group_count:02}{hash_high:03}{first_row:02}")
         };
-        format!("{page:02}{pages:02}{list}{rows:02}{top:03}{pitch:02}{width:03}")
+        format!("{page:02}{pages:02}{list_digits}{rows:02}{top:03}{pitch:02}{width:03}")
     }
 }
 
 /// The dark squares. Neighbours in a row are joined, which halves their part of the file.
-fn dark_runs(code: &QrCode) -> Vec<Area> {
+fn dark_runs(qr: &QrCode) -> Vec<Rect> {
     let mut runs = Vec::new();
-    for (row, colors) in (0_u16..).zip(code.to_colors().chunks(code.width())) {
-        let square = CODE.width / f32::from(count(colors));
-        let mut x = CODE.x;
+    for (row, colors) in (0_u16..).zip(qr.to_colors().chunks(qr.width())) {
+        let square = QR_AREA.width / f32::from(len_u16(colors));
+        let mut x = QR_AREA.x;
         for run in colors.chunk_by(PartialEq::eq) {
-            let width = f32::from(count(run)) * square;
+            let width = f32::from(len_u16(run)) * square;
             if run.contains(&Color::Dark) {
-                runs.push(Area::new(
+                runs.push(Rect::new(
                     x,
-                    CODE.y + f32::from(row) * square,
+                    QR_AREA.y + f32::from(row) * square,
                     width,
                     square,
                 ));

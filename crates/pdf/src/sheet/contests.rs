@@ -3,7 +3,7 @@
 use caucus::{Column, ContestHeading, Rules};
 
 use super::canvas::{BLACK, Canvas};
-use super::layout::{Area, count};
+use super::layout::{Rect, len_u16};
 use super::rows::{Row, rows};
 use super::table::{PADDING, draw_number};
 use super::{SheetPage, method, words};
@@ -17,33 +17,35 @@ impl SheetPage<'_> {
         let (grid, rows) = (self.grid, rows(self.rules));
         let mut contest_name = String::new();
         let mut is_striped = false;
-        for (position, row) in (0..grid.first + grid.rows).zip(rows) {
+        for (position, row) in (0..grid.first_row + grid.rows).zip(rows) {
             if let Row::Heading(_, contest) = row {
                 contest_name = words::printable(canvas.fonts, &contest.name, contest.id.as_str());
             }
-            if position == grid.first {
+            if position == grid.first_row {
                 let label = match row {
                     Row::Heading(..) => words::CANDIDATE,
-                    Row::Candidate(..) | Row::Totals(_) | Row::Each(..) => {
+                    Row::Candidate(..) | Row::Totals(_) | Row::Number(..) => {
                         [contest_name.as_str(), words::CONTINUED]
                     }
                 };
                 self.draw_header(canvas, label);
             }
             let Some(area) = position
-                .checked_sub(grid.first)
+                .checked_sub(grid.first_row)
                 .map(|index| grid.row(index))
             else {
                 continue;
             };
             match row {
-                Row::Heading(part, _) => self.draw_contest_name(canvas, area, part, &contest_name),
-                Row::Candidate(part, group) => {
-                    let id = part.whole_group(&group.id);
+                Row::Heading(rules, _) => {
+                    self.draw_contest_name(canvas, area, rules, &contest_name)
+                }
+                Row::Candidate(rules, group) => {
+                    let id = rules.whole_group(&group.id);
                     self.draw_candidate(canvas, area, (&id, &group.name), is_striped);
                 }
-                Row::Totals(part) => self.draw_totals(canvas, area, part),
-                Row::Each(contest, column) => self.draw_each(canvas, area, contest, column),
+                Row::Totals(rules) => self.draw_totals(canvas, area, rules),
+                Row::Number(contest, column) => self.draw_number_row(canvas, area, contest, column),
             }
             is_striped = matches!(row, Row::Candidate(..)) && !is_striped;
         }
@@ -54,10 +56,10 @@ impl SheetPage<'_> {
         }
     }
 
-    fn draw_contest_name(&self, canvas: &mut Canvas<'_>, row: Area, part: &Rules, name: &str) {
+    fn draw_contest_name(&self, canvas: &mut Canvas<'_>, row: Rect, rules: &Rules, name: &str) {
         canvas.fill(HEADING_SHADE, [row.inset(0.0, 0.5)]);
         let mut area = row.inset(PADDING, 0.0);
-        if let Some(lines) = method::lines(self.rules, part) {
+        if let Some(lines) = method::rule_lines(self.rules, rules) {
             let (left, right) = area.split_left(area.width / 2.0);
             let lines = lines
                 .map(|line| words::printable(canvas.fonts, &line, ""))
@@ -68,22 +70,22 @@ impl SheetPage<'_> {
         canvas.text(Typeface::Bold, 12.0, area, name);
     }
 
-    fn draw_totals(&self, canvas: &mut Canvas<'_>, row: Area, part: &Rules) {
+    fn draw_totals(&self, canvas: &mut Canvas<'_>, row: Rect, rules: &Rules) {
         canvas.underline(BLACK, row.split_top(0.0).0);
-        let name = self.grid.name(row).inset(PADDING, 0.0);
+        let name = self.grid.name_cell(row).inset(PADDING, 0.0);
         canvas.text(Typeface::Bold, 12.0, name, "Total");
-        self.draw_cells(canvas, row, |column| self.total(part, column));
+        self.draw_cells(canvas, row, |column| self.total(rules, column));
     }
 
-    fn draw_each(
+    fn draw_number_row(
         &self,
         canvas: &mut Canvas<'_>,
-        row: Area,
+        row: Rect,
         contest: &ContestHeading,
         column: &Column,
     ) {
-        let last = count(self.rules.form().columns()).saturating_sub(1);
-        let cell = self.grid.cell(row, last);
+        let last_column = len_u16(self.rules.form().columns()).saturating_sub(1);
+        let cell = self.grid.cell(row, last_column);
         let [english, spanish] = words::column_names(canvas.fonts, column);
         let name = if english == spanish {
             english
@@ -94,7 +96,7 @@ impl SheetPage<'_> {
         canvas.text(Typeface::Bold, 10.0, label, &name);
         let id = contest.id.row();
         let figure = self.figure(column.id, Some(&id));
-        draw_number(canvas, cell, self.digits(column.id), figure);
+        draw_number(canvas, cell, self.box_count(column.id), figure);
         self.draw_blot(canvas, cell, column.id, &id);
     }
 }

@@ -3,9 +3,9 @@
 
 use caucus::{AwardRules, Kind, Unit};
 
-use super::canvas::{Canvas, GREY, fit};
+use super::canvas::{Canvas, GREY, fit_text};
 use super::layout::{
-    Area, BODY_BOTTOM, CHANCE_HEIGHT, CODE, MAX_NOTES_HEIGHT, SIGNATURES_TOP, WIDTH, count,
+    BODY_BOTTOM, CHANCE_HEIGHT, MAX_NOTES_HEIGHT, QR_AREA, Rect, SIGNATURES_TOP, WIDTH, len_u16,
 };
 use super::words::{self, printable};
 use super::{SheetPage, banner};
@@ -18,19 +18,19 @@ const SMALL_TYPE: f32 = 8.0;
 const MARK_CLEARANCE: f32 = 22.0;
 
 /// The symbols in each group of a receipt's code.
-const RECEIPT_GROUPS: [u16; 5] = [4, 4, 4, 4, 2];
+const RECEIPT_CHUNKS: [u16; 5] = [4, 4, 4, 4, 2];
 
 const STUB_WIDTH: f32 = 284.0;
 
 /// The height that the notes take.
 pub(super) fn notes_height(fonts: &Fonts, notes: &[String]) -> u16 {
-    let (_, lines) = fit(
+    let (_, lines) = fit_text(
         fonts,
         SMALL_TYPE,
-        Area::strip(0, u16::MAX),
+        Rect::strip(0, u16::MAX),
         &notes.join("\n"),
     );
-    count(&lines)
+    len_u16(&lines)
         .saturating_add(1)
         .saturating_mul(10)
         .min(MAX_NOTES_HEIGHT)
@@ -39,16 +39,16 @@ pub(super) fn notes_height(fonts: &Fonts, notes: &[String]) -> u16 {
 impl SheetPage<'_> {
     pub(super) fn draw_heading(&self, canvas: &mut Canvas<'_>) {
         let (banner, grid) = (banner(self.election), self.grid);
-        let kind = format!(
+        let subtitle = format!(
             "Reporting sheet / Hoja de resultados   ·   Page / Página {}/{}",
             grid.page, grid.pages
         );
         let next_to_mark = |y, height| heading_line(y, height).split_left(MARK_CLEARANCE).1;
         if banner.is_empty() {
-            canvas.text(Typeface::Bold, 11.0, next_to_mark(-9.0, 18.0), &kind);
+            canvas.text(Typeface::Bold, 11.0, next_to_mark(-9.0, 18.0), &subtitle);
         } else {
             canvas.text(Typeface::Bold, 15.0, next_to_mark(-9.0, 18.5), &banner);
-            canvas.text(Typeface::Plain, 9.0, next_to_mark(9.0, 12.0), &kind);
+            canvas.text(Typeface::Plain, 9.0, next_to_mark(9.0, 12.0), &subtitle);
         }
         let title = printable(
             canvas.fonts,
@@ -119,7 +119,7 @@ impl SheetPage<'_> {
     }
 
     pub(super) fn draw_foot(&self, canvas: &mut Canvas<'_>) {
-        let last_line = Area::strip(BODY_BOTTOM + 6, 24);
+        let last_line = Rect::strip(BODY_BOTTOM + 6, 24);
         if self.grid.is_last() {
             let (notes, rest) = self
                 .grid
@@ -127,7 +127,7 @@ impl SheetPage<'_> {
                 .split_top(notes_height(canvas.fonts, &self.notes).into());
             canvas.text(Typeface::Plain, SMALL_TYPE, notes, &self.notes.join("\n"));
             if let Some(award) = self.rules.award() {
-                draw_chance(
+                draw_tiebreak(
                     canvas,
                     rest.split_top(CHANCE_HEIGHT.into()).0.inset(0.0, 2.0),
                     award,
@@ -137,19 +137,19 @@ impl SheetPage<'_> {
         } else {
             canvas.text(Typeface::Bold, 9.0, last_line, words::CONTINUES);
         }
-        let (officers, rest) =
-            Area::new(0.0, SIGNATURES_TOP + 1.0, WIDTH.into(), 107.0).split_top(40.0);
-        let mut others = rest.inset(MARK_CLEARANCE, 3.0);
+        let (officer_boxes, rest) =
+            Rect::new(0.0, SIGNATURES_TOP + 1.0, WIDTH.into(), 107.0).split_top(40.0);
+        let mut observer_box = rest.inset(MARK_CLEARANCE, 3.0);
         if self.grid.is_last() {
             let stub;
-            (others, stub) = others.split_left(others.width - STUB_WIDTH);
+            (observer_box, stub) = observer_box.split_left(observer_box.width - STUB_WIDTH);
             self.draw_stub(canvas, stub.split_left(6.0).1);
         }
-        draw_signatures(canvas, officers.columns(2).chain([others]));
+        draw_signatures(canvas, officer_boxes.columns(2).chain([observer_box]));
     }
 
     /// The stub lies between the lower marks, so that a sheet without it can still be photographed.
-    fn draw_stub(&self, canvas: &mut Canvas<'_>, area: Area) {
+    fn draw_stub(&self, canvas: &mut Canvas<'_>, area: Rect) {
         canvas.cutting_line(area);
         let (advice, rest) = area.inset(5.0, 2.0).split_top(22.0);
         let (address, code) = rest.split_top(14.0);
@@ -158,22 +158,22 @@ impl SheetPage<'_> {
             .sheet
             .pages
             .map(|pages| pages.strip_prefix("https://").unwrap_or(pages));
-        let check = host.map_or_else(
+        let check_text = host.map_or_else(
             || words::CHECK_WITHOUT_HOST.to_owned(),
             |host| format!("{host}/check"),
         );
-        canvas.text(Typeface::Bold, 10.0, address, &check);
+        canvas.text(Typeface::Bold, 10.0, address, &check_text);
         draw_code_boxes(canvas, code.inset(0.0, 2.0), 14.0, 4.0);
     }
 }
 
 /// A line between the left edge and the white space around the code.
-fn heading_line(y: f32, height: f32) -> Area {
-    Area::new(0.0, y, CODE.x - 16.0, height)
+fn heading_line(y: f32, height: f32) -> Rect {
+    Rect::new(0.0, y, QR_AREA.x - 16.0, height)
 }
 
 /// A label, and a line to write on.
-fn draw_field(canvas: &mut Canvas<'_>, area: Area, label_width: f32, label: &str) {
+fn draw_field(canvas: &mut Canvas<'_>, area: Rect, label_width: f32, label: &str) {
     let (left, line) = area.split_left(label_width);
     let size = if label.contains('\n') {
         SMALL_TYPE
@@ -184,16 +184,16 @@ fn draw_field(canvas: &mut Canvas<'_>, area: Area, label_width: f32, label: &str
     canvas.underline(GREY, line.inset(4.0, 0.0));
 }
 
-fn draw_chance(canvas: &mut Canvas<'_>, area: Area, award: &AwardRules) {
-    let (between, rest) = area.split_left(260.0);
+fn draw_tiebreak(canvas: &mut Canvas<'_>, area: Rect, award: &AwardRules) {
+    let (tied_field, rest) = area.split_left(260.0);
     draw_field(
         canvas,
-        between,
+        tied_field,
         105.0,
         "Game of chance between\nSorteo entre",
     );
-    let (chosen, games) = rest.split_left(160.0);
-    draw_field(canvas, chosen, 40.0, "It fell on\nLe tocó a");
+    let (winner_field, games) = rest.split_left(160.0);
+    draw_field(canvas, winner_field, 40.0, "It fell on\nLe tocó a");
     for (game_area, chance) in games.columns(2).zip(award.chances()) {
         let (tick, name) = game_area.split_left(16.0);
         canvas.boxes([tick.inset(3.0, 7.0)]);
@@ -201,7 +201,7 @@ fn draw_chance(canvas: &mut Canvas<'_>, area: Area, award: &AwardRules) {
     }
 }
 
-fn draw_receipt(canvas: &mut Canvas<'_>, area: Area) {
+fn draw_receipt(canvas: &mut Canvas<'_>, area: Rect) {
     let (label, boxes) = area.split_left(164.0);
     canvas.text(
         Typeface::Plain,
@@ -213,16 +213,16 @@ fn draw_receipt(canvas: &mut Canvas<'_>, area: Area) {
 }
 
 /// One box of this width for each symbol of a receipt's code, with gaps between the groups.
-fn draw_code_boxes(canvas: &mut Canvas<'_>, mut rest: Area, width: f32, gap: f32) {
-    for symbols in RECEIPT_GROUPS {
-        let group;
-        (group, rest) = rest.split_left(width * f32::from(symbols));
+fn draw_code_boxes(canvas: &mut Canvas<'_>, mut rest: Rect, width: f32, gap: f32) {
+    for symbols in RECEIPT_CHUNKS {
+        let chunk;
+        (chunk, rest) = rest.split_left(width * f32::from(symbols));
         rest = rest.split_left(gap).1;
-        canvas.boxes(group.columns(symbols));
+        canvas.boxes(chunk.columns(symbols));
     }
 }
 
-fn draw_signatures(canvas: &mut Canvas<'_>, areas: impl Iterator<Item = Area>) {
+fn draw_signatures(canvas: &mut Canvas<'_>, areas: impl Iterator<Item = Rect>) {
     for (area, label) in areas.zip(words::SIGNERS) {
         canvas.boxes([area]);
         let height = if label.contains('\n') { 20.0 } else { 10.0 };

@@ -1,7 +1,7 @@
 //! Where the parts of a sheet are, in points from the centre of the upper left corner mark, with `y` downwards. The
 //! drawing is the same on every size of paper.
 //!
-//! The pages that read photographs rely on the marks, [`CODE`], [`room_cell`] and [`Grid::cell`]. Row heights and page
+//! The pages that read photographs rely on the marks, [`QR_AREA`], [`room_cell`] and [`Grid::cell`]. Row heights and page
 //! breaks may change, because each page's code states them.
 
 use caucus::Rules;
@@ -16,7 +16,7 @@ pub(super) const HEIGHT: u16 = 716;
 pub(super) const MARK_SIDE: f32 = 18.0;
 
 /// The dark part of the code. 16 points around it stay white.
-pub(super) const CODE: Area = Area::new(376.0, 0.0, 116.0, 116.0);
+pub(super) const QR_AREA: Rect = Rect::new(376.0, 0.0, 116.0, 116.0);
 
 /// Figures and notes lie between these lines.
 const BODY_TOP: u16 = 136;
@@ -25,7 +25,7 @@ pub(super) const BODY_BOTTOM: u16 = 584;
 /// All names and signatures lie below this line, so that one rectangle covers them in a public copy.
 pub(super) const SIGNATURES_TOP: f32 = 620.0;
 
-pub(super) const ROOM_LABEL: u16 = 160;
+pub(super) const ROOM_LABEL_WIDTH: u16 = 160;
 const ROOM_PITCH: u16 = 28;
 
 /// The height of the line for a game of chance.
@@ -38,22 +38,22 @@ pub(super) const MAX_NOTES_HEIGHT: u16 = 250;
 const MIN_ROW_HEIGHT: u16 = 18;
 const MAX_ROW_HEIGHT: u16 = 32;
 
-const WIDEST_COLUMN: u16 = 100;
-const NARROWEST_NAME: u16 = 130;
+const MAX_COLUMN_WIDTH: u16 = 100;
+const MIN_NAME_WIDTH: u16 = 130;
 
 /// The spare row and the totals.
 const CLOSING_ROWS: u16 = 2;
 
 /// A rectangle.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Area {
+pub(super) struct Rect {
     pub(super) x: f32,
     pub(super) y: f32,
     pub(super) width: f32,
     pub(super) height: f32,
 }
 
-impl Area {
+impl Rect {
     pub(super) const fn new(x: f32, y: f32, width: f32, height: f32) -> Self {
         Self {
             x,
@@ -105,7 +105,7 @@ pub(super) struct Grid {
     pub(super) page: u16,
     pub(super) pages: u16,
     /// The number of candidates on earlier pages. With contests it counts all kinds of rows, as `rows` does.
-    pub(super) first: u16,
+    pub(super) first_row: u16,
     /// The number of candidates on this page.
     pub(super) rows: u16,
     /// The upper edge of the first row.
@@ -125,78 +125,78 @@ impl Grid {
     }
 
     /// The row with the columns' names.
-    pub(super) fn header(self) -> Area {
+    pub(super) fn header(self) -> Rect {
         let height = header_height(self.width);
-        Area::strip(self.top - height, height)
+        Rect::strip(self.top - height, height)
     }
 
-    pub(super) fn row(self, row: u16) -> Area {
-        Area::strip(self.top + row * self.pitch, self.pitch)
+    pub(super) fn row(self, row: u16) -> Rect {
+        Rect::strip(self.top + row * self.pitch, self.pitch)
     }
 
     /// The part of a row that has its name.
-    pub(super) fn name(self, row: Area) -> Area {
+    pub(super) fn name_cell(self, row: Rect) -> Rect {
         row.split_left(self.cell(row, 0).x).0
     }
 
-    pub(super) fn cell(self, row: Area, column: u16) -> Area {
+    pub(super) fn cell(self, row: Rect, column: u16) -> Rect {
         let x = WIDTH - (self.columns - column) * self.width;
-        Area::new(x.into(), row.y, self.width.into(), row.height)
+        Rect::new(x.into(), row.y, self.width.into(), row.height)
     }
 
     /// The space under the totals of the last page.
-    pub(super) fn below_totals(self) -> Area {
+    pub(super) fn below_totals(self) -> Rect {
         let top = self.top + (self.rows + self.closing_rows) * self.pitch;
-        Area::strip(top, BODY_BOTTOM.saturating_sub(top))
+        Rect::strip(top, BODY_BOTTOM.saturating_sub(top))
     }
 }
 
 /// A figure of the whole room with its label. They are on the first page, two on a line.
-pub(super) fn room_cell(index: u16) -> Area {
+pub(super) fn room_cell(index: u16) -> Rect {
     let (x, y) = (WIDTH / 2 * (index % 2), BODY_TOP + ROOM_PITCH * (index / 2));
-    Area::new(x.into(), y.into(), (WIDTH / 2).into(), ROOM_PITCH.into())
+    Rect::new(x.into(), y.into(), (WIDTH / 2).into(), ROOM_PITCH.into())
 }
 
 /// Breaks the table into as few pages as possible, and then makes its rows as high as possible.
 pub(super) fn grids(rules: &Rules, notes_height: u16) -> Vec<Grid> {
-    let foot = notes_height + rules.award().map_or(0, |_| CHANCE_HEIGHT);
+    let foot_height = notes_height + rules.award().map_or(0, |_| CHANCE_HEIGHT);
     let rows = rows(rules);
     let choices = (MIN_ROW_HEIGHT..=MAX_ROW_HEIGHT)
         .rev()
-        .map(|pitch| paginate(rules, &rows, foot, pitch));
+        .map(|pitch| paginate(rules, &rows, foot_height, pitch));
     choices.min_by_key(Vec::len).unwrap_or_default()
 }
 
-fn paginate(rules: &Rules, contest_rows: &[Row<'_>], foot: u16, pitch: u16) -> Vec<Grid> {
-    let columns = count(rules.form().columns());
-    let (all, closing_rows) = if rules.has_contests() {
-        (count(contest_rows), 1)
+fn paginate(rules: &Rules, contest_rows: &[Row<'_>], foot_height: u16, pitch: u16) -> Vec<Grid> {
+    let columns = len_u16(rules.form().columns());
+    let (row_count, closing_rows) = if rules.has_contests() {
+        (len_u16(contest_rows), 1)
     } else {
-        (count(rules.groups()), CLOSING_ROWS)
+        (len_u16(rules.groups()), CLOSING_ROWS)
     };
     let begins_contest =
         |row: u16| matches!(contest_rows.get(usize::from(row)), Some(Row::Heading(..)));
-    let width = WIDEST_COLUMN.min((WIDTH - NARROWEST_NAME) / columns.max(1));
-    let mut room = count(rules.form().room()).div_ceil(2) * ROOM_PITCH;
-    let (mut grids, mut first) = (Vec::new(), 0);
-    while first < all {
-        let top = BODY_TOP + std::mem::take(&mut room) + 4 + header_height(width);
-        let (remaining, height) = (all - first, BODY_BOTTOM - top);
-        let rows = if (remaining + closing_rows) * pitch + foot <= height {
+    let width = MAX_COLUMN_WIDTH.min((WIDTH - MIN_NAME_WIDTH) / columns.max(1));
+    let mut room_height = len_u16(rules.form().room()).div_ceil(2) * ROOM_PITCH;
+    let (mut grids, mut first_row) = (Vec::new(), 0);
+    while first_row < row_count {
+        let top = BODY_TOP + std::mem::take(&mut room_height) + 4 + header_height(width);
+        let (remaining, height) = (row_count - first_row, BODY_BOTTOM - top);
+        let rows = if (remaining + closing_rows) * pitch + foot_height <= height {
             remaining
         } else {
             // The totals are never alone on a page.
             let max_rows = (height / pitch).min(remaining - 1);
             // A contest is divided only if it has a page to itself.
             (1..=max_rows)
-                .rfind(|rows| begins_contest(first + rows))
+                .rfind(|rows| begins_contest(first_row + rows))
                 .unwrap_or(max_rows)
         };
-        let page = count(&grids) + 1;
+        let page = len_u16(&grids) + 1;
         grids.push(Grid {
             page,
             pages: page,
-            first,
+            first_row,
             rows,
             top,
             pitch,
@@ -204,9 +204,9 @@ fn paginate(rules: &Rules, contest_rows: &[Row<'_>], foot: u16, pitch: u16) -> V
             columns,
             closing_rows,
         });
-        first += rows;
+        first_row += rows;
     }
-    let pages = count(&grids);
+    let pages = len_u16(&grids);
     grids
         .into_iter()
         .map(|grid| Grid { pages, ..grid })
@@ -226,10 +226,14 @@ const _: () = assert!(
 
 /// The names of narrow columns need more lines.
 const fn header_height(column_width: u16) -> u16 {
-    if column_width < WIDEST_COLUMN { 42 } else { 28 }
+    if column_width < MAX_COLUMN_WIDTH {
+        42
+    } else {
+        28
+    }
 }
 
 /// The length of a list that the rules limit.
-pub(super) fn count<T>(items: &[T]) -> u16 {
+pub(super) fn len_u16<T>(items: &[T]) -> u16 {
     u16::try_from(items.len()).unwrap_or(u16::MAX)
 }

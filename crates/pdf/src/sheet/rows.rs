@@ -16,20 +16,30 @@ pub(super) enum Row<'r> {
     Heading(&'r Rules, &'r ContestHeading),
     Candidate(&'r Rules, &'r Group),
     Totals(&'r Rules),
-    Each(&'r ContestHeading, &'r Column),
+    Number(&'r ContestHeading, &'r Column),
 }
 
 /// The rows of all pages. Empty without contests.
 pub(super) fn rows(rules: &Rules) -> Vec<Row<'_>> {
     let (form, mut rows) = (rules.form(), Vec::new());
-    for part in rules.parts() {
-        let Some(contest) = part.contest() else {
+    for contest_rules in rules.parts() {
+        let Some(contest) = contest_rules.contest() else {
             continue;
         };
-        rows.push(Row::Heading(part, contest));
-        rows.extend(part.groups().iter().map(|it| Row::Candidate(part, it)));
-        rows.extend((!form.checks().is_empty()).then_some(Row::Totals(part)));
-        rows.extend(part.own_numbers().iter().map(|it| Row::Each(contest, it)));
+        rows.push(Row::Heading(contest_rules, contest));
+        rows.extend(
+            contest_rules
+                .groups()
+                .iter()
+                .map(|it| Row::Candidate(contest_rules, it)),
+        );
+        rows.extend((!form.checks().is_empty()).then_some(Row::Totals(contest_rules)));
+        rows.extend(
+            contest_rules
+                .own_numbers()
+                .iter()
+                .map(|it| Row::Number(contest, it)),
+        );
     }
     rows
 }

@@ -3,16 +3,16 @@
 use caucus::{ColumnId, GroupId, Rules, Unit};
 
 use super::canvas::{BLACK, Canvas};
-use super::layout::{self, Area, ROOM_LABEL, count};
+use super::layout::{self, ROOM_LABEL_WIDTH, Rect, len_u16};
 use super::{SheetPage, words};
 use crate::fonts::Typeface;
 
 /// The shade of every second row, which leads the eye from a name to its boxes.
-const STRIPE: f32 = 0.93;
+const STRIPE_SHADE: f32 = 0.93;
 
 /// A digit needs 4 mm. A cell without so much room for each digit is one box.
-const NARROWEST_BOX: f32 = 12.0;
-const WIDEST_BOX: f32 = 22.0;
+const MIN_BOX_WIDTH: f32 = 12.0;
+const MAX_BOX_WIDTH: f32 = 22.0;
 
 /// The space at the left and right in a cell.
 pub(super) const PADDING: f32 = 4.0;
@@ -27,7 +27,7 @@ impl SheetPage<'_> {
             return self.draw_contests(canvas);
         }
         self.draw_header(canvas, words::CANDIDATE);
-        let groups = self.rules.groups().iter().skip(grid.first.into());
+        let groups = self.rules.groups().iter().skip(grid.first_row.into());
         for (index, group) in (0..grid.rows).zip(groups) {
             let candidate = (&group.id, group.name.as_str());
             self.draw_candidate(canvas, grid.row(index), candidate, index % 2 == 1);
@@ -40,19 +40,19 @@ impl SheetPage<'_> {
     pub(super) fn draw_candidate(
         &self,
         canvas: &mut Canvas<'_>,
-        row: Area,
+        row: Rect,
         (id, name): (&GroupId, &str),
         is_striped: bool,
     ) {
         let grid = self.grid;
         if is_striped {
-            canvas.fill(STRIPE, [row]);
+            canvas.fill(STRIPE_SHADE, [row]);
         }
         let name = words::printable(canvas.fonts, name, id.as_str());
         canvas.text(
             Typeface::Plain,
             12.0,
-            grid.name(row).inset(PADDING, 0.0),
+            grid.name_cell(row).inset(PADDING, 0.0),
             &name,
         );
         self.draw_cells(canvas, row, |column| self.figure(column, Some(id)));
@@ -65,12 +65,12 @@ impl SheetPage<'_> {
     pub(super) fn draw_blot(
         &self,
         canvas: &mut Canvas<'_>,
-        cell: Area,
+        cell: Rect,
         column: ColumnId,
         row: &GroupId,
     ) {
         if self.is_blotted(column, Some(row)) {
-            let width = WIDEST_BOX * f32::from(self.digits(column)) + 2.0 * PADDING;
+            let width = MAX_BOX_WIDTH * f32::from(self.box_count(column)) + 2.0 * PADDING;
             canvas.blot(cell.split_left(width.min(cell.width)).0);
         }
     }
@@ -79,15 +79,15 @@ impl SheetPage<'_> {
         for (index, column) in (0..).zip(self.rules.form().room()) {
             // The gap and the shade show which label belongs to which boxes.
             let gap = f32::from(index % 2 * 14);
-            let (_, pair) = layout::room_cell(index).split_left(gap);
-            canvas.fill(STRIPE, [pair.inset(0.0, 1.0)]);
-            let (label, cell) = pair.split_left(f32::from(ROOM_LABEL) - gap);
+            let (_, field) = layout::room_cell(index).split_left(gap);
+            canvas.fill(STRIPE_SHADE, [field.inset(0.0, 1.0)]);
+            let (label, cell) = field.split_left(f32::from(ROOM_LABEL_WIDTH) - gap);
             let names = words::column_names(canvas.fonts, column);
             draw_label(canvas, label, &names);
             draw_number(
                 canvas,
                 cell,
-                self.digits(column.id),
+                self.box_count(column.id),
                 self.figure(column.id, None),
             );
         }
@@ -95,7 +95,7 @@ impl SheetPage<'_> {
 
     pub(super) fn draw_header(&self, canvas: &mut Canvas<'_>, label: [&str; 2]) {
         let header = self.grid.header();
-        draw_label(canvas, self.grid.name(header), &label);
+        draw_label(canvas, self.grid.name_cell(header), &label);
         for (index, column) in (0..).zip(self.rules.form().columns()) {
             let names = words::column_names(canvas.fonts, column);
             draw_label(canvas, self.grid.cell(header, index), &names);
@@ -116,15 +116,15 @@ impl SheetPage<'_> {
         canvas.text(
             Typeface::Bold,
             12.0,
-            grid.name(totals).inset(PADDING, 0.0),
+            grid.name_cell(totals).inset(PADDING, 0.0),
             total,
         );
         self.draw_cells(canvas, totals, |column| self.total(self.rules, column));
         canvas.underline(BLACK, totals);
     }
 
-    pub(super) fn draw_spare_row(&self, canvas: &mut Canvas<'_>, row: Area, hint: &str) {
-        let name = self.grid.name(row).inset(PADDING, 0.0);
+    pub(super) fn draw_spare_row(&self, canvas: &mut Canvas<'_>, row: Rect, hint: &str) {
+        let name = self.grid.name_cell(row).inset(PADDING, 0.0);
         canvas.text(
             Typeface::Plain,
             6.5,
@@ -136,9 +136,9 @@ impl SheetPage<'_> {
     }
 
     /// The sum of a column over the candidates of one count.
-    pub(super) fn total(&self, part: &Rules, column: ColumnId) -> Option<u64> {
-        part.groups().iter().try_fold(0, |sum, group| {
-            self.figure(column, Some(&part.whole_group(&group.id)))?
+    pub(super) fn total(&self, rules: &Rules, column: ColumnId) -> Option<u64> {
+        rules.groups().iter().try_fold(0, |sum, group| {
+            self.figure(column, Some(&rules.whole_group(&group.id)))?
                 .checked_add(sum)
         })
     }
@@ -146,14 +146,14 @@ impl SheetPage<'_> {
     pub(super) fn draw_cells(
         &self,
         canvas: &mut Canvas<'_>,
-        row: Area,
+        row: Rect,
         figure: impl Fn(ColumnId) -> Option<u64>,
     ) {
         for (index, column) in (0..).zip(self.rules.form().columns()) {
             draw_number(
                 canvas,
                 self.grid.cell(row, index),
-                self.digits(column.id),
+                self.box_count(column.id),
                 figure(column.id),
             );
         }
@@ -173,9 +173,9 @@ impl SheetPage<'_> {
     }
 
     /// The number of boxes for a column's figures.
-    pub(super) fn digits(&self, column: ColumnId) -> u16 {
+    pub(super) fn box_count(&self, column: ColumnId) -> u16 {
         let size = self.sheet.unit.and_then(Unit::size);
-        let size_digits = size.map(|size| count(size.to_string().as_bytes()));
+        let size_digits = size.map(|size| len_u16(size.to_string().as_bytes()));
         let is_result = self.rules.form().result().columns().any(|id| id == column);
         match self.rules.award() {
             Some(_) if is_result => size_digits.unwrap_or(3).max(2),
@@ -186,7 +186,7 @@ impl SheetPage<'_> {
 }
 
 /// A name in bold, with its Spanish below it if that differs.
-fn draw_label(canvas: &mut Canvas<'_>, area: Area, [english, spanish]: &[impl AsRef<str>; 2]) {
+fn draw_label(canvas: &mut Canvas<'_>, area: Rect, [english, spanish]: &[impl AsRef<str>; 2]) {
     let (area, english, spanish) = (area.inset(PADDING, 2.0), english.as_ref(), spanish.as_ref());
     if english == spanish {
         canvas.text(Typeface::Bold, 10.0, area, english);
@@ -197,21 +197,21 @@ fn draw_label(canvas: &mut Canvas<'_>, area: Area, [english, spanish]: &[impl As
     }
 }
 
-pub(super) fn draw_number(canvas: &mut Canvas<'_>, cell: Area, digits: u16, figure: Option<u64>) {
+pub(super) fn draw_number(canvas: &mut Canvas<'_>, cell: Rect, digits: u16, figure: Option<u64>) {
     let figure = figure.map(|figure| figure.to_string()).unwrap_or_default();
-    let digits = digits.max(count(figure.as_bytes()));
+    let digits = digits.max(len_u16(figure.as_bytes()));
     let inner = cell.inset(PADDING, if cell.height < 24.0 { 1.5 } else { 3.0 });
-    let width = (inner.width / f32::from(digits)).floor().min(WIDEST_BOX);
-    if width < NARROWEST_BOX {
+    let width = (inner.width / f32::from(digits)).floor().min(MAX_BOX_WIDTH);
+    if width < MIN_BOX_WIDTH {
         canvas.boxes([inner]);
         if !figure.is_empty() {
-            canvas.ink(inner, &figure);
+            canvas.write_digits(inner, &figure);
         }
         return;
     }
     let (boxes, _) = inner.split_left(width * f32::from(digits));
     canvas.boxes(boxes.columns(digits));
     for (area, digit) in boxes.columns(digits).rev().zip(figure.chars().rev()) {
-        canvas.ink(area, &digit.to_string());
+        canvas.write_digits(area, &digit.to_string());
     }
 }

@@ -78,7 +78,7 @@ const COLUMNS: [[&str; 2]; 19] = [
 
 /// A name as the fonts can show it. If they lack letters, the id says who is meant.
 pub(super) fn printable(fonts: &Fonts, name: &str, id: &str) -> String {
-    let missing = fonts.missing(name);
+    let missing = fonts.missing_letters(name);
     if missing.is_empty() {
         return name.to_owned();
     }
@@ -113,22 +113,22 @@ pub(super) fn notes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Vec<St
         .flat_map(|check| check_sentences(fonts, rules, check))
         .collect();
     if rules.award().is_none() {
-        if rules.parts().all(|part| method::is_exception(rules, part)) {
+        if rules.parts().all(|it| method::is_exception(rules, it)) {
             notes.clear();
         }
         let exceptions = method::exceptions(rules)
             .into_iter()
             .filter(|_| !form.checks().is_empty());
         notes.splice(..0, exceptions.map(str::to_owned));
-        let lines = method::lines(rules, rules).into_iter().flatten();
+        let lines = method::rule_lines(rules, rules).into_iter().flatten();
         notes.splice(..0, lines.map(|line| printable(fonts, &line, "")));
         return notes;
     }
     if let Some(delegates) = unit.and_then(Unit::size).and_then(Delegates::new) {
-        notes.extend(threshold(rules, delegates));
+        notes.extend(viability_note(rules, delegates));
     } else {
         notes.extend(unit.map(|_| satellite_delegates(rules)));
-        notes.extend(all_thresholds(rules));
+        notes.extend(viability_ranges(rules));
     }
     notes
 }
@@ -141,7 +141,7 @@ fn check_sentences(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
         .columns()
         .chain(check.right.columns())
         .all(is_group_column);
-    let side = |sum: &Sum| {
+    let describe_sum = |sum: &Sum| {
         let terms = sum
             .columns()
             .filter_map(|id| form.column(id))
@@ -159,10 +159,10 @@ fn check_sentences(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
         let (english, spanish): (Vec<_>, Vec<_>) = terms.unzip();
         (english.join(" + "), spanish.join(" + "))
     };
-    let (left, right) = (side(&check.left), side(&check.right));
-    let start = if is_for_each {
+    let (left, right) = (describe_sum(&check.left), describe_sum(&check.right));
+    let opening = if is_for_each {
         ("Check in each row", "Compruebe en cada fila")
-    } else if rules.parts().any(|part| method::is_exception(rules, part)) {
+    } else if rules.parts().any(|it| method::is_exception(rules, it)) {
         (
             "Check in each other contest",
             "Compruebe en cada otra contienda",
@@ -177,14 +177,14 @@ fn check_sentences(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
         Relation::AtMost => ("must not exceed", "no debe superar"),
     };
     [
-        format!("{}: {} {} {}.", start.0, left.0, verb.0, right.0),
-        format!("{}: {} {} {}.", start.1, left.1, verb.1, right.1),
+        format!("{}: {} {} {}.", opening.0, left.0, verb.0, right.0),
+        format!("{}: {} {} {}.", opening.1, left.1, verb.1, right.1),
     ]
 }
 
-fn threshold(rules: &Rules, delegates: Delegates) -> [String; 2] {
-    let (english, spanish) = rounding(rules);
-    match share(rules.viability(delegates)) {
+fn viability_note(rules: &Rules, delegates: Delegates) -> [String; 2] {
+    let (english, spanish) = rounding_words(rules);
+    match share_text(rules.viability(delegates)) {
         Some(share) => [
             format!("To be viable, a group needs {share} of all participants, {english}."),
             format!(
@@ -199,14 +199,17 @@ fn threshold(rules: &Rules, delegates: Delegates) -> [String; 2] {
 }
 
 /// The thresholds for a sheet whose delegates are not known when it is printed.
-fn all_thresholds(rules: &Rules) -> [String; 2] {
-    let (english, spanish) = rounding(rules);
-    let steps = steps(|delegates| Some(rules.viability(Delegates::new(delegates)?)));
+fn viability_ranges(rules: &Rules) -> [String; 2] {
+    let (english, spanish) = rounding_words(rules);
+    let value_ranges = value_ranges(|delegates| Some(rules.viability(Delegates::new(delegates)?)));
     let list = |whole_room: &str| {
-        let each = steps.iter().map(|(range, rule)| {
-            format!("{range}: {}", share(*rule).as_deref().unwrap_or(whole_room))
+        let entries = value_ranges.iter().map(|(range, rule)| {
+            format!(
+                "{range}: {}",
+                share_text(*rule).as_deref().unwrap_or(whole_room)
+            )
         });
-        each.collect::<Vec<_>>().join(";  ")
+        entries.collect::<Vec<_>>().join(";  ")
     };
     [
         format!(
@@ -221,20 +224,20 @@ fn all_thresholds(rules: &Rules) -> [String; 2] {
 }
 
 fn satellite_delegates(rules: &Rules) -> String {
-    let steps = steps(|people| Some(rules.satellite_delegates(People::new(people)?)));
-    let each: Vec<String> = steps
+    let value_ranges = value_ranges(|people| Some(rules.satellite_delegates(People::new(people)?)));
+    let entries: Vec<String> = value_ranges
         .iter()
         .map(|(range, delegates)| format!("{range}: {delegates}"))
         .collect();
     format!(
         "Delegates by people present / Delegados según los presentes.  {}",
-        each.join(";  ")
+        entries.join(";  ")
     )
 }
 
 /// The ranges in which a rule has one value, such as `1`, `2–20` and `21+`. No sheet has boxes for more people or
 /// delegates than are tried.
-fn steps<T: PartialEq + Copy>(rule: impl Fn(u64) -> Option<T>) -> Vec<(String, T)> {
+fn value_ranges<T: PartialEq + Copy>(rule: impl Fn(u64) -> Option<T>) -> Vec<(String, T)> {
     let mut starts: Vec<(u64, T)> = (1..=MAX_DELEGATES)
         .filter_map(|from| Some((from, rule(from)?)))
         .collect();
@@ -255,7 +258,7 @@ fn steps<T: PartialEq + Copy>(rule: impl Fn(u64) -> Option<T>) -> Vec<(String, T
     ranges.collect()
 }
 
-fn share(rule: ViabilityRule) -> Option<String> {
+fn share_text(rule: ViabilityRule) -> Option<String> {
     match rule {
         ViabilityRule::WholeRoom => None,
         ViabilityRule::Share(share) if share.denominator() == 100 => {
@@ -265,7 +268,7 @@ fn share(rule: ViabilityRule) -> Option<String> {
     }
 }
 
-fn rounding(rules: &Rules) -> (&'static str, &'static str) {
+fn rounding_words(rules: &Rules) -> (&'static str, &'static str) {
     match rules.rounding() {
         Rounding::Up => ("rounded up", "redondeado hacia arriba"),
         Rounding::Down => ("rounded down", "redondeado hacia abajo"),

@@ -3,7 +3,7 @@
 use super::{Block, Column, Fact};
 use crate::Paper;
 use crate::fonts::{Fonts, Typeface};
-use crate::page::{MARGIN, text_width, wrapped};
+use crate::page::{MARGIN, text_width, wrap_lines};
 
 const TITLE: Style = Style::new(Typeface::Bold, 19.0);
 const HEADING: Style = Style::new(Typeface::Bold, 12.5);
@@ -15,10 +15,10 @@ const FACT: Style = Style::new(Typeface::Plain, 9.0);
 const NOTE: Style = Style::new(Typeface::Plain, 7.5);
 
 /// The side of the code beside the signatures: 25 mm.
-pub(super) const CODE: f32 = 70.0;
+pub(super) const QR_SIDE: f32 = 70.0;
 
 /// The height of handwriting.
-const HANDWRITING: f32 = 24.0;
+const WRITING_HEIGHT: f32 = 24.0;
 
 /// Space between columns, and below a paragraph.
 const GAP: f32 = 6.0;
@@ -27,31 +27,31 @@ const GAP: f32 = 6.0;
 const PADDING: f32 = 4.0;
 
 /// Space that a heading needs below it: a sentence, a table's header and a row.
-const AFTER_HEADING: f32 = 100.0;
+const HEADING_SPACE: f32 = 100.0;
 
 /// A row that is higher may continue on the next page.
-const UNBROKEN_ROW: f32 = 250.0;
+const MAX_UNBROKEN: f32 = 250.0;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Style {
-    pub(super) kind: Typeface,
+    pub(super) typeface: Typeface,
     pub(super) size: f32,
 }
 
 /// Something to draw at one height of a page.
 #[derive(Debug, Clone)]
-pub(super) enum Mark {
+pub(super) enum Element {
     /// A text, and its distance from the left edge.
     Text(Style, f32, String),
     Rule {
         x: f32,
         width: f32,
     },
-    Code(String),
+    Qr(String),
 }
 
 /// The texts of one line.
-type Line = Vec<Mark>;
+type Line = Vec<Element>;
 
 pub(super) struct Layout {
     fonts: Fonts,
@@ -59,46 +59,46 @@ pub(super) struct Layout {
     top: f32,
     y: f32,
     /// The heading for the next page of the current section.
-    continued: Option<String>,
-    page: Vec<(f32, Mark)>,
-    full_pages: Vec<Vec<(f32, Mark)>>,
+    next_heading: Option<String>,
+    page: Vec<(f32, Element)>,
+    full_pages: Vec<Vec<(f32, Element)>>,
 }
 
 impl Layout {
     /// The marks of each page, with their distance from the lower edge.
-    pub(super) fn pages(paper: Paper, blocks: &[Block]) -> Vec<Vec<(f32, Mark)>> {
+    pub(super) fn pages(paper: Paper, blocks: &[Block]) -> Vec<Vec<(f32, Element)>> {
         let (width, height) = paper.size();
         let mut layout = Self {
             fonts: Fonts::new(),
             width: width - 2.0 * MARGIN,
             top: height - MARGIN,
             y: height - MARGIN,
-            continued: None,
+            next_heading: None,
             page: Vec::new(),
             full_pages: Vec::new(),
         };
         for (index, block) in blocks.iter().enumerate() {
             match block {
                 Block::Title(text) => {
-                    layout.continued = None;
+                    layout.next_heading = None;
                     if index > 0 {
                         layout.make_room(height);
                     }
                     layout.paragraph(TITLE, MARGIN, text);
                 }
                 Block::Heading(text) => {
-                    layout.continued = None;
+                    layout.next_heading = None;
                     layout.y -= GAP;
                     // People must see what they sign.
                     let is_signed = matches!(blocks.get(index + 2), Some(Block::Signatures { .. }));
-                    layout.make_room(AFTER_HEADING + if is_signed { HANDWRITING } else { 0.0 });
+                    layout.make_room(HEADING_SPACE + if is_signed { WRITING_HEIGHT } else { 0.0 });
                     layout.paragraph(HEADING, MARGIN, text);
-                    layout.continued = Some(format!("{text} (continued)"));
+                    layout.next_heading = Some(format!("{text} (continued)"));
                 }
                 Block::Paragraph(text) => layout.paragraph(TEXT, MARGIN, text),
                 Block::Note(text) => layout.paragraph(NOTE, MARGIN, text),
                 Block::PageBreak => {
-                    layout.continued = None;
+                    layout.next_heading = None;
                     layout.make_room(height);
                 }
                 Block::Facts(facts) => layout.facts(facts),
@@ -121,9 +121,9 @@ impl Layout {
         if is_full {
             self.full_pages.push(std::mem::take(&mut self.page));
             self.y = self.top;
-            if let Some(heading) = self.continued.take() {
+            if let Some(heading) = self.next_heading.take() {
                 self.paragraph(HEADING, MARGIN, &heading);
-                self.continued = Some(heading);
+                self.next_heading = Some(heading);
             }
         }
         is_full
@@ -132,7 +132,7 @@ impl Layout {
     fn paragraph(&mut self, style: Style, x: f32, text: &str) {
         for text in self.lines(style, MARGIN + self.width - x, text) {
             self.make_room(style.height());
-            self.write(style, vec![Mark::Text(style, x, text)]);
+            self.write(style, vec![Element::Text(style, x, text)]);
         }
         self.y -= GAP;
     }
@@ -165,24 +165,31 @@ impl Layout {
             let blank = if fact.blank.is_empty() {
                 0.0
             } else {
-                HANDWRITING + NOTE.height()
+                WRITING_HEIGHT + NOTE.height()
             };
-            self.make_room(left_height.max(right_height + blank).min(UNBROKEN_ROW) + 2.0 * PADDING);
+            self.make_room(left_height.max(right_height + blank).min(MAX_UNBROKEN) + 2.0 * PADDING);
             let (top, page) = (self.y, self.full_pages.len());
             for (style, text) in left {
-                self.write(style, vec![Mark::Text(style, MARGIN, text)]);
+                self.write(style, vec![Element::Text(style, MARGIN, text)]);
             }
             let bottom = std::mem::replace(&mut self.y, top);
             for (style, text) in right {
                 self.make_room(style.height() + blank + PADDING);
-                self.write(style, vec![Mark::Text(style, MARGIN + label_width, text)]);
+                self.write(
+                    style,
+                    vec![Element::Text(style, MARGIN + label_width, text)],
+                );
             }
             if !fact.blank.is_empty() {
-                self.y -= HANDWRITING - PADDING;
+                self.y -= WRITING_HEIGHT - PADDING;
                 self.rule(MARGIN + label_width);
                 self.write(
                     NOTE,
-                    vec![Mark::Text(NOTE, MARGIN + label_width, fact.blank.clone())],
+                    vec![Element::Text(
+                        NOTE,
+                        MARGIN + label_width,
+                        fact.blank.clone(),
+                    )],
                 );
             }
             if page == self.full_pages.len() {
@@ -202,7 +209,7 @@ impl Layout {
         for (index, (is_bold, row)) in rows.enumerate() {
             let lines = self.row(if is_bold { HEADER } else { CELL }, columns, row.iter());
             let height: f32 = lines.iter().chain(&header).map(|_| CELL.height()).sum();
-            if self.make_room(height.min(UNBROKEN_ROW) + 2.0 * PADDING) || index == 0 {
+            if self.make_room(height.min(MAX_UNBROKEN) + 2.0 * PADDING) || index == 0 {
                 self.header(&header);
             }
             for line in lines {
@@ -240,7 +247,7 @@ impl Layout {
                     Column::Text(..) => 0.0,
                     Column::Numbers(_) => width - style.size * self.exact_width(&text),
                 };
-                line.push(Mark::Text(style, left + indent, text));
+                line.push(Element::Text(style, left + indent, text));
             }
             left += width + GAP;
         }
@@ -261,22 +268,22 @@ impl Layout {
 
     fn signatures(&mut self, code: &str, signers: &[String]) {
         const QUIET_ZONE: f32 = 12.0;
-        self.make_room(CODE + QUIET_ZONE);
+        self.make_room(QR_SIDE + QUIET_ZONE);
         self.y -= QUIET_ZONE - GAP;
-        self.page.push((self.y, Mark::Code(code.to_owned())));
-        let mut bottom = self.y - CODE - QUIET_ZONE;
-        let left = MARGIN + CODE + 2.0 * QUIET_ZONE;
+        self.page.push((self.y, Element::Qr(code.to_owned())));
+        let mut bottom = self.y - QR_SIDE - QUIET_ZONE;
+        let left = MARGIN + QR_SIDE + 2.0 * QUIET_ZONE;
         let width = (MARGIN + self.width - left - 2.0 * QUIET_ZONE) / 2.0;
         for pair in signers.chunks(2) {
-            let line = self.y - 1.5 * HANDWRITING;
+            let line = self.y - 1.5 * WRITING_HEIGHT;
             for (x, signer) in [left, left + width + 2.0 * QUIET_ZONE]
                 .into_iter()
                 .zip(pair)
             {
                 self.y = line;
-                self.page.push((line, Mark::Rule { x, width }));
+                self.page.push((line, Element::Rule { x, width }));
                 for text in self.lines(NOTE, width, signer) {
-                    self.write(NOTE, vec![Mark::Text(NOTE, x, text)]);
+                    self.write(NOTE, vec![Element::Text(NOTE, x, text)]);
                 }
                 bottom = bottom.min(self.y);
             }
@@ -287,13 +294,13 @@ impl Layout {
     fn write(&mut self, style: Style, line: Line) {
         self.y -= style.height();
         self.page
-            .extend(line.into_iter().map(|mark| (self.y, mark)));
+            .extend(line.into_iter().map(|element| (self.y, element)));
     }
 
     fn rule(&mut self, x: f32) {
         self.y -= PADDING;
         let width = MARGIN + self.width - x;
-        self.page.push((self.y, Mark::Rule { x, width }));
+        self.page.push((self.y, Element::Rule { x, width }));
     }
 
     /// Breaks a text between words, and inside words that are longer than a line.
@@ -301,7 +308,7 @@ impl Layout {
         let width = width / style.size;
         let paragraphs = text.lines().map(|line| self.printable(line));
         let mut lines = Vec::new();
-        for mut line in paragraphs.flat_map(|text| wrapped(&self.fonts, &text, width)) {
+        for mut line in paragraphs.flat_map(|text| wrap_lines(&self.fonts, &text, width)) {
             while !line.is_empty() {
                 let mut rest = String::new();
                 while line.chars().nth(1).is_some()
@@ -317,7 +324,7 @@ impl Layout {
     }
 
     fn printable(&self, text: &str) -> String {
-        let missing = self.fonts.missing(text).into_iter();
+        let missing = self.fonts.missing_letters(text).into_iter();
         missing.fold(text.to_owned(), |text, ch| {
             text.replace(ch, &format!("[U+{:04X}]", u32::from(ch)))
         })
@@ -325,8 +332,8 @@ impl Layout {
 }
 
 impl Style {
-    const fn new(kind: Typeface, size: f32) -> Self {
-        Self { kind, size }
+    const fn new(typeface: Typeface, size: f32) -> Self {
+        Self { typeface, size }
     }
 
     fn height(self) -> f32 {
@@ -356,9 +363,9 @@ mod tests {
     /// The texts of each page. Each must be inside the margins.
     fn texts(blocks: &[Block]) -> Vec<Vec<String>> {
         let fonts = Fonts::new();
-        let text = |(y, mark): (f32, Mark)| {
-            assert!(y >= MARGIN, "{mark:?}");
-            let Mark::Text(style, x, text) = mark else {
+        let text = |(y, element): (f32, Element)| {
+            assert!(y >= MARGIN, "{element:?}");
+            let Element::Text(style, x, text) = element else {
                 return None;
             };
             let right = x + style.size * text_width(&fonts, &text);

@@ -2,11 +2,11 @@
 
 mod layout;
 
-use self::layout::{Layout, Mark};
+use self::layout::{Element, Layout};
 use crate::fonts::{Fonts, Typeface};
 use crate::page::{MARGIN, Page};
-use crate::qr::TooLarge;
-use crate::{Error, Paper, Sheet};
+use crate::qr::QrTooLarge;
+use crate::{Error, PageContent, Paper};
 
 /// A document of several pages. Its texts were signed and cannot be changed, so no text is refused: a letter that no
 /// font has is printed as its Unicode number.
@@ -93,10 +93,10 @@ impl Statement {
         let pages = Layout::pages(paper, &self.blocks);
         let pages: Vec<NumberedPage<'_>> = (1..)
             .zip(&pages)
-            .map(|(number, marks)| NumberedPage {
+            .map(|(number, elements)| NumberedPage {
                 banner: &self.banner,
                 footer: format!("Page {number} of {}. {}", pages.len(), self.footer),
-                marks,
+                elements,
             })
             .collect();
         crate::document(paper, &pages)
@@ -106,24 +106,26 @@ impl Statement {
 struct NumberedPage<'s> {
     banner: &'s str,
     footer: String,
-    marks: &'s [(f32, Mark)],
+    elements: &'s [(f32, Element)],
 }
 
-impl Sheet for NumberedPage<'_> {
+impl PageContent for NumberedPage<'_> {
     fn texts(&self) -> Vec<&str> {
         vec![self.banner, &self.footer]
     }
 
-    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, TooLarge> {
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, QrTooLarge> {
         let mut page = Page::new(paper, fonts);
         page.y += 4.0;
         page.write_inline(Typeface::Bold, 18.0, MARGIN, self.banner);
-        for (y, mark) in self.marks {
+        for (y, element) in self.elements {
             page.y = *y;
-            match mark {
-                Mark::Text(style, x, text) => page.write_inline(style.kind, style.size, *x, text),
-                Mark::Rule { x, width } => page.rule(*x, *width),
-                Mark::Code(text) => page.code(text, layout::CODE)?,
+            match element {
+                Element::Text(style, x, text) => {
+                    page.write_inline(style.typeface, style.size, *x, text)
+                }
+                Element::Rule { x, width } => page.draw_rule(*x, *width),
+                Element::Qr(text) => page.draw_qr(text, layout::QR_SIDE)?,
             }
         }
         page.y = MARGIN - 18.0;

@@ -12,23 +12,23 @@ use crate::snapshot::Snapshot;
 
 /// How many out of how many.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, derive_more::Display)]
-#[display("{are} of {of}")]
-pub struct Part {
+#[display("{matching} of {total}")]
+pub struct Fraction {
     /// How many meet the condition.
-    pub are: u64,
+    pub matching: u64,
     /// How many there are.
-    pub of: u64,
+    pub total: u64,
 }
 
-impl Part {
+impl Fraction {
     fn count(&mut self, is_match: bool) {
-        self.of = self.of.saturating_add(1);
-        self.are = self.are.saturating_add(u64::from(is_match));
+        self.total = self.total.saturating_add(1);
+        self.matching = self.matching.saturating_add(u64::from(is_match));
     }
 
-    /// The share in percent with two decimals, rounded half up. None if `of` is 0.
+    /// The share in percent with two decimals, rounded half up. None if `total` is 0.
     pub fn percent(self) -> Option<String> {
-        caucus::percent(self.are, self.of, 2)
+        caucus::percent(self.matching, self.total, 2)
     }
 }
 
@@ -36,22 +36,22 @@ impl Part {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Reproduction {
     /// Precincts with groups and without contradictions in totals, alignments or sums of delegates.
-    pub clean: Part,
+    pub clean: Fraction,
     /// Precincts with both alignments. A single delegate must have gone to a largest group.
-    pub all: Part,
+    pub all: Fraction,
 }
 
 /// How many units with awards have exactly the published equivalents, to four decimals.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Worth {
+pub struct ExactSdes {
     /// Precincts.
-    pub precincts: Part,
+    pub precincts: Fraction,
     /// Satellites.
-    pub satellites: Part,
+    pub satellites: Fraction,
 }
 
 /// A precinct with any of these findings is not clean.
-const UNCLEAN: [FindingCode; 7] = [
+const UNCLEAN_CODES: [FindingCode; 7] = [
     FindingCode::FinalAboveFirst,
     FindingCode::ViableLostVotes,
     FindingCode::ViableToZero,
@@ -74,31 +74,31 @@ pub(super) fn reproduction(
         };
         let alignments = Alignments::of(rules, sheet);
         let is_nonzero = |total| total > People::ZERO;
-        let both = is_nonzero(alignments.first.total()) && is_nonzero(alignments.last.total());
+        let has_both = is_nonzero(alignments.first.total()) && is_nonzero(alignments.last.total());
         match unit.kind {
-            Kind::Precinct { .. } if both => {}
+            Kind::Precinct { .. } if has_both => {}
             Kind::Precinct { .. } | Kind::Satellite { .. } => continue,
         }
         let codes = codes_by_unit.get(id).map_or(&[][..], Vec::as_slice);
-        let reproduced = permitted(rules, unit, sheet, &alignments.reported)
+        let is_reproduced = permitted(rules, unit, sheet, &alignments.reported)
             && !codes.contains(&FindingCode::SingleDelegateNotTop);
-        reproduction.all.count(reproduced);
+        reproduction.all.count(is_reproduced);
         let has_groups = delegates_to_elect(rules, unit, alignments.attendees).get() > 1;
-        if has_groups && UNCLEAN.iter().all(|code| !codes.contains(code)) {
-            reproduction.clean.count(reproduced);
+        if has_groups && UNCLEAN_CODES.iter().all(|code| !codes.contains(code)) {
+            reproduction.clean.count(is_reproduced);
         }
     }
     reproduction
 }
 
-pub(super) fn worth(
+pub(super) fn exact_sdes(
     rules: &Rules,
     roster: &Roster,
     snapshot: &Snapshot,
     sheets: &Sheets,
     totals: &Totals,
-) -> Worth {
-    let mut worth = Worth::default();
+) -> ExactSdes {
+    let mut exact_sdes = ExactSdes::default();
     for (id, sheet) in &sheets.units {
         let (Some(unit), Some(published)) = (roster.unit(id), snapshot.units.get(id)) else {
             continue;
@@ -107,16 +107,16 @@ pub(super) fn worth(
             continue;
         }
         let sdes = unit_sdes(unit, sheet, totals, roster, rules);
-        let exact = published.cells.iter().all(|(group, cell)| {
+        let is_exact = published.cells.iter().all(|(group, cell)| {
             let computed = sdes.get(group).map(|sde| sde.decimal(4));
             computed == Some(cell.sde.to_string())
         });
         match unit.kind {
-            Kind::Precinct { .. } => worth.precincts.count(exact),
-            Kind::Satellite { .. } => worth.satellites.count(exact),
+            Kind::Precinct { .. } => exact_sdes.precincts.count(is_exact),
+            Kind::Satellite { .. } => exact_sdes.satellites.count(is_exact),
         }
     }
-    worth
+    exact_sdes
 }
 
 #[cfg(test)]
@@ -125,7 +125,7 @@ mod tests {
 
     #[test]
     fn a_share_is_a_percentage_with_two_decimals() {
-        let percent = |are, of| Part { are, of }.percent();
+        let percent = |matching, total| Fraction { matching, total }.percent();
         assert_eq!(percent(1150, 1154).as_deref(), Some("99.65"));
         assert_eq!(percent(1364, 1421).as_deref(), Some("95.99"));
         assert_eq!(percent(1546, 1676).as_deref(), Some("92.24"));

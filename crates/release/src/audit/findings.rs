@@ -55,7 +55,7 @@ const EQUIVALENT_CHECKS: [FindingCode; 15] = [
 
 /// A snapshot, with everything that its checks need.
 #[derive(Clone, Copy)]
-pub(super) struct CheckedSnapshot<'a> {
+pub(super) struct SnapshotChecks<'a> {
     pub(super) rules: &'a Rules,
     pub(super) roster: &'a Roster,
     pub(super) series: &'a Series,
@@ -65,9 +65,9 @@ pub(super) struct CheckedSnapshot<'a> {
 
 type FindingsByCode = BTreeMap<FindingCode, Vec<PlacedFinding>>;
 
-impl CheckedSnapshot<'_> {
+impl SnapshotChecks<'_> {
     /// The findings by code, with an entry for every code.
-    pub(super) fn all(self) -> FindingsByCode {
+    pub(super) fn all_findings(self) -> FindingsByCode {
         let mut by_code: FindingsByCode = FindingCode::ALL
             .into_iter()
             .map(|code| (code, Vec::new()))
@@ -77,14 +77,14 @@ impl CheckedSnapshot<'_> {
                 self.add_finding(&mut by_code, id, finding);
             }
         }
-        self.duplicates(&mut by_code);
+        self.add_duplicates(&mut by_code);
         for (id, finding) in &self.sheets.findings {
             self.add_finding(&mut by_code, id, finding.clone());
         }
         for (id, finding) in self.series.changed() {
             self.add_finding(&mut by_code, id, finding.clone());
         }
-        self.pools(&mut by_code);
+        self.add_pool_findings(&mut by_code);
         if self.snapshot.equivalents == Equivalents::Absent {
             by_code.extend(EQUIVALENT_CHECKS.map(|code| (code, Vec::new())));
         }
@@ -137,7 +137,7 @@ impl CheckedSnapshot<'_> {
     }
 
     /// Finds sheets with the same counts.
-    fn duplicates(self, by_code: &mut FindingsByCode) {
+    fn add_duplicates(self, by_code: &mut FindingsByCode) {
         // The key is a fingerprint with the column that it covers, or with none if it covers all
         // columns.
         let mut rows: BTreeMap<(String, Option<ColumnId>), Vec<UnitId>> = BTreeMap::new();
@@ -145,18 +145,22 @@ impl CheckedSnapshot<'_> {
             let Prints { all, columns } = Prints::of(self.rules, worksheet);
             let columns = columns
                 .into_iter()
-                .map(|(column, print)| (print, Some(column)));
-            for print in all.map(|print| (print, None)).into_iter().chain(columns) {
-                rows.entry(print).or_default().push(id.clone());
+                .map(|(column, fingerprint)| (fingerprint, Some(column)));
+            for fingerprint in all
+                .map(|fingerprint| (fingerprint, None))
+                .into_iter()
+                .chain(columns)
+            {
+                rows.entry(fingerprint).or_default().push(id.clone());
             }
         }
         for ((_, column), units) in rows.into_iter().filter(|(_, units)| units.len() > 1) {
             for unit in &units {
-                let partners = units.iter().filter(|partner| *partner != unit);
-                let partners: Vec<UnitId> = partners.cloned().collect();
+                let duplicates = units.iter().filter(|other| *other != unit);
+                let duplicates: Vec<UnitId> = duplicates.cloned().collect();
                 let finding = match column {
-                    None => Finding::duplicate_row(self.rules, &partners),
-                    Some(column) => Finding::duplicate_half(self.rules, column, &partners),
+                    None => Finding::duplicate_row(self.rules, &duplicates),
+                    Some(column) => Finding::duplicate_half(self.rules, column, &duplicates),
                 };
                 self.add_finding(by_code, unit, finding);
             }
@@ -164,7 +168,7 @@ impl CheckedSnapshot<'_> {
     }
 
     /// Checks the pools whose sites are all published.
-    fn pools(self, by_code: &mut FindingsByCode) {
+    fn add_pool_findings(self, by_code: &mut FindingsByCode) {
         let mut sites: BTreeMap<&PoolId, (bool, Vec<&PublishedRow>)> = BTreeMap::new();
         for unit in self.roster.units() {
             if let Kind::Satellite { pool } = &unit.kind {
@@ -189,11 +193,12 @@ impl CheckedSnapshot<'_> {
     /// it.
     fn add_finding(self, by_code: &mut FindingsByCode, id: &UnitId, finding: Finding) {
         let entries = by_code.entry(finding.code).or_default();
-        let subject = Subject::of(self.roster, id);
+        let subject = Subject::for_unit(self.roster, id);
         match entries.iter_mut().find(|it| it.subject == subject) {
-            Some(before) => {
-                before.finding.cells.extend(finding.cells);
-                before.finding.figures = format!("{}; {}", before.finding.figures, finding.figures);
+            Some(earlier) => {
+                earlier.finding.cells.extend(finding.cells);
+                earlier.finding.figures =
+                    format!("{}; {}", earlier.finding.figures, finding.figures);
             }
             None => entries.push(PlacedFinding { subject, finding }),
         }
@@ -204,6 +209,6 @@ impl CheckedSnapshot<'_> {
 /// sheet without delegates, because it regards the sheet as incomplete.
 fn totals_differ(published: &Published) -> Option<Finding> {
     let (first, last) = (published.first_total(), published.final_total());
-    let stated = first > People::ZERO && last > People::ZERO;
-    (stated && first != last).then(|| Finding::totals_differ(first, last))
+    let has_both = first > People::ZERO && last > People::ZERO;
+    (has_both && first != last).then(|| Finding::totals_differ(first, last))
 }

@@ -16,7 +16,7 @@ use caucus::{
     TotalsError, UnitId,
 };
 
-pub use counts::{Part, Reproduction, Worth};
+pub use counts::{ExactSdes, Fraction, Reproduction};
 
 use crate::series::{Series, Step};
 use crate::sheets::Sheets;
@@ -28,8 +28,8 @@ pub struct Audit {
     /// The snapshot's name.
     pub name: String,
     /// How many units of the roster it shows.
-    pub units: Part,
-    /// Whether it has state delegate equivalents. If not, [`Self::reproduction`] and [`Self::worth`] are 0
+    pub units: Fraction,
+    /// Whether it has state delegate equivalents. If not, [`Self::reproduction`] and [`Self::exact_sdes`] are 0
     /// of 0, and the results contain only counts of people.
     pub equivalents: Equivalents,
     /// The findings by code, with an entry for every code. The worst codes come first.
@@ -37,11 +37,11 @@ pub struct Audit {
     /// How well the rules reproduce the published awards.
     pub reproduction: Reproduction,
     /// How many units have exactly the published equivalents.
-    pub worth: Worth,
+    pub exact_sdes: ExactSdes,
     /// The results, added up from the sheets.
     pub results: Results,
     /// Checks that this release cannot answer, and why.
-    pub unseen: BTreeMap<FindingCode, &'static str>,
+    pub unanswerable: BTreeMap<FindingCode, &'static str>,
 }
 
 /// A finding, with its place.
@@ -98,7 +98,7 @@ impl Population {
     }
 
     /// Whether it counts this subject.
-    const fn has(self, subject: &Subject) -> bool {
+    const fn includes(self, subject: &Subject) -> bool {
         match (self, subject) {
             (Self::Precincts, Subject::Satellite(_)) => false,
             (Self::Precincts | Self::Units, _) => true,
@@ -124,20 +124,20 @@ impl Audit {
         });
         let totals = Totals::of(Basis::Reported, rules, roster, reported)?;
         let scale = Scale::of(roster.counties());
-        let checked = findings::CheckedSnapshot {
+        let checks = findings::SnapshotChecks {
             rules,
             roster,
             series,
             snapshot,
             sheets,
         };
-        let findings = checked.all();
-        let codes_by_unit = by_unit(&findings);
+        let findings = checks.all_findings();
+        let codes_by_unit = group_by_unit(&findings);
         Ok(Some(Self {
             name: snapshot.name.clone(),
-            units: Part {
-                are: count(snapshot.units.len()),
-                of: count(roster.unit_count()),
+            units: Fraction {
+                matching: count(snapshot.units.len()),
+                total: count(roster.unit_count()),
             },
             equivalents: snapshot.equivalents,
             reproduction: match snapshot.equivalents {
@@ -146,9 +146,9 @@ impl Audit {
                 }
                 Equivalents::Absent => Reproduction::default(),
             },
-            worth: counts::worth(rules, roster, snapshot, sheets, &totals),
+            exact_sdes: counts::exact_sdes(rules, roster, snapshot, sheets, &totals),
             results: totals.results(Basis::Reported, roster.counties(), rules, &scale)?,
-            unseen: checked.unanswerable(),
+            unanswerable: checks.unanswerable(),
             findings,
         }))
     }
@@ -159,33 +159,33 @@ impl Audit {
         let placed = self.findings.get(&code).into_iter().flatten();
         count(
             placed
-                .filter(|placed| population.has(&placed.subject))
+                .filter(|placed| population.includes(&placed.subject))
                 .count(),
         )
     }
 
     /// How many satellites trip a check that the published analysis counts only by precinct.
-    pub fn satellites_beside(&self, code: FindingCode) -> u64 {
+    pub fn uncounted_satellites(&self, code: FindingCode) -> u64 {
         let all = self.findings.get(&code).map_or(0, Vec::len);
         count(all).saturating_sub(self.count(code))
     }
 
     /// Units with any error, counted as the published analysis counts them.
-    pub fn any_error(&self) -> Vec<&UnitId> {
-        self.with_errors(Population::has)
+    pub fn error_units(&self) -> Vec<&UnitId> {
+        self.units_with_errors(Population::includes)
     }
 
     /// Units with any error, including satellites that the published analysis does not count.
-    pub fn any_error_at_all(&self) -> Vec<&UnitId> {
-        self.with_errors(|_, _| true)
+    pub fn error_units_with_satellites(&self) -> Vec<&UnitId> {
+        self.units_with_errors(|_, _| true)
     }
 
-    fn with_errors(&self, counts: impl Fn(Population, &Subject) -> bool) -> Vec<&UnitId> {
+    fn units_with_errors(&self, is_counted: impl Fn(Population, &Subject) -> bool) -> Vec<&UnitId> {
         let mut units = BTreeSet::new();
         for (code, placed) in &self.findings {
             if code.severity() == Severity::Error {
                 let subjects = placed.iter().map(|placed| &placed.subject);
-                let counted = subjects.filter(|subject| counts(Population::of(*code), subject));
+                let counted = subjects.filter(|subject| is_counted(Population::of(*code), subject));
                 units.extend(counted.filter_map(Subject::unit));
             }
         }
@@ -211,7 +211,7 @@ impl Subject {
     }
 
     /// The subject for a unit of the roster.
-    fn of(roster: &Roster, id: &UnitId) -> Self {
+    fn for_unit(roster: &Roster, id: &UnitId) -> Self {
         match roster.unit(id).map(|unit| &unit.kind) {
             Some(Kind::Satellite { .. }) => Self::Satellite(id.clone()),
             Some(Kind::Precinct { .. }) | None => Self::Precinct(id.clone()),
@@ -220,7 +220,7 @@ impl Subject {
 }
 
 /// The codes that each unit trips.
-fn by_unit(
+fn group_by_unit(
     findings: &BTreeMap<FindingCode, Vec<PlacedFinding>>,
 ) -> BTreeMap<&UnitId, Vec<FindingCode>> {
     let mut units: BTreeMap<&UnitId, Vec<FindingCode>> = BTreeMap::new();

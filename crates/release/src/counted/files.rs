@@ -8,7 +8,7 @@ use spreadsheet::{TableError, is_table};
 use crate::series::paths_in;
 
 /// The tables whose names begin with `prefix`, in the order of their days.
-pub(super) fn files(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, TableError> {
+pub(super) fn state_files(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, TableError> {
     let mut paths = BTreeSet::new();
     for path in paths_in(folder)? {
         let name = name_of(&path);
@@ -37,14 +37,18 @@ pub(super) fn turnout_of<'a>(votes: &str, turnouts: &'a [PathBuf]) -> Option<&'a
     let state =
         |name: &str| -> BTreeSet<String> { name.split('-').skip(1).map(str::to_owned).collect() };
     let votes_state = Some(state(votes)).filter(|_| votes.starts_with("votes-"))?;
-    let same = turnouts
+    let exact_match = turnouts
         .iter()
         .find(|file| state(&name_of(file)) == votes_state);
-    let mut alike = turnouts.iter().filter(|file| {
+    let mut near_matches = turnouts.iter().filter(|file| {
         let name = name_of(file);
         let other = state(&name);
         day_of(&name) == day_of(votes)
             && (other.is_subset(&votes_state) || votes_state.is_subset(&other))
     });
-    same.or_else(|| alike.next().filter(|_| alike.next().is_none()))
+    exact_match.or_else(|| {
+        near_matches
+            .next()
+            .filter(|_| near_matches.next().is_none())
+    })
 }

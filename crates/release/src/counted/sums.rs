@@ -21,43 +21,44 @@ const MIN_PRECINCTS: usize = 4;
 
 /// Removes sums by their labels, then by their figures, and adds warnings that name the lines.
 pub(super) fn remove(file: &mut VotesFile<'_>) {
-    let (mut removed, mut doubtful) = (Vec::new(), Vec::new());
+    let (mut sum_lines, mut doubtful_lines) = (Vec::new(), Vec::new());
     // A count by county may call each county's only row `Total`.
-    let is_by_county = file.precincts.iter().all(|it| is_labelled(it.row));
+    let is_by_county = file.precincts.iter().all(|it| has_sum_label(it.row));
     for precinct in &mut file.precincts {
         let is_statewide =
             precinct.county.is_empty() || is_sum_label(&words(&precinct.county), |_| true);
-        let is_sum = is_labelled(precinct.row) && (is_statewide || !is_by_county);
+        let is_sum = has_sum_label(precinct.row) && (is_statewide || !is_by_county);
         let sums = precinct.votes.extract_if(.., |candidate, _| {
             is_sum
                 || NON_CANDIDATES.contains(&candidate.as_str())
                 || is_sum_label(&words(candidate), |_| false)
         });
-        removed.extend(sums.map(|(_, (row, _))| row.line()));
+        sum_lines.extend(sums.map(|(_, (row, _))| row.line()));
     }
     file.precincts.retain(|precinct| !precinct.votes.is_empty());
     for county in file
         .precincts
         .chunk_by_mut(|one, next| one.county == next.county)
     {
-        clear_sum(county, &mut removed, &mut doubtful);
+        clear_sum(county, &mut sum_lines, &mut doubtful_lines);
     }
     file.precincts.retain(|precinct| !precinct.votes.is_empty());
-    clear_sum(&mut file.precincts, &mut removed, &mut doubtful);
+    clear_sum(&mut file.precincts, &mut sum_lines, &mut doubtful_lines);
     file.precincts.retain(|precinct| !precinct.votes.is_empty());
-    doubtful.dedup();
+    doubtful_lines.dedup();
     file.warnings
-        .extend(warning(&file.name, removed, "left out as totals"));
-    let what = "counted as a precinct, but its votes equal those of the others together; delete its rows if they are totals";
-    file.warnings.extend(warning(&file.name, doubtful, what));
+        .extend(warning(&file.name, sum_lines, "left out as totals"));
+    let message = "counted as a precinct, but its votes equal those of the others together; delete its rows if they are totals";
+    file.warnings
+        .extend(warning(&file.name, doubtful_lines, message));
 }
 
 /// Whether county, id or name call a row a sum.
-pub(super) fn is_labelled(row: Row<'_>) -> bool {
+pub(super) fn has_sum_label(row: Row<'_>) -> bool {
     let county = words(row.text("county"));
     let is_label = |field| {
         is_sum_label(&words(row.text(field)), |word| {
-            county.iter().any(|own| own == word)
+            county.iter().any(|county_word| county_word == word)
         })
     };
     ["county", "precinct_id", "precinct"]
@@ -66,20 +67,24 @@ pub(super) fn is_labelled(row: Row<'_>) -> bool {
 }
 
 /// Empties the precinct that has half of each candidate's votes in an area, unless that may be chance.
-fn clear_sum(area: &mut [ListedPrecinct<'_>], removed: &mut Vec<u64>, doubtful: &mut Vec<u64>) {
+fn clear_sum(
+    area: &mut [ListedPrecinct<'_>],
+    sum_lines: &mut Vec<u64>,
+    doubtful_lines: &mut Vec<u64>,
+) {
     let mut totals: BTreeMap<String, u64> = BTreeMap::new();
     for (candidate, (_, votes)) in area.iter().flat_map(|precinct| &precinct.votes) {
         let total = totals.entry(candidate.clone()).or_default();
         *total = total.saturating_add(*votes);
     }
     totals.retain(|_, total| *total > 0);
-    let size = area
+    let precinct_count = area
         .iter()
         .filter(|it| it.votes.values().any(|(_, votes)| *votes > 0))
         .count();
     let is_half = |precinct: &&mut ListedPrecinct<'_>| {
         let doubled = |candidate| precinct.votes.get(candidate)?.1.checked_mul(2);
-        size > 1
+        precinct_count > 1
             && totals
                 .iter()
                 .all(|(candidate, total)| doubled(candidate) == Some(*total))
@@ -96,14 +101,16 @@ fn clear_sum(area: &mut [ListedPrecinct<'_>], removed: &mut Vec<u64>, doubtful: 
         .values()
         .map(|(_, votes)| *votes)
         .fold(0, u64::saturating_add);
-    if is_named_as_area(sum) || votes >= MIN_VOTES && size >= MIN_PRECINCTS && totals.len() > 1 {
-        removed.extend(
+    if is_named_as_area(sum)
+        || votes >= MIN_VOTES && precinct_count >= MIN_PRECINCTS && totals.len() > 1
+    {
+        sum_lines.extend(
             std::mem::take(&mut sum.votes)
                 .values()
                 .map(|(row, _)| row.line()),
         );
-    } else if size > 2 {
-        doubtful.push(sum.row.line());
+    } else if precinct_count > 2 {
+        doubtful_lines.push(sum.row.line());
     }
 }
 

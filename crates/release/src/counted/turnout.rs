@@ -7,14 +7,14 @@ use std::path::Path;
 use spreadsheet::{Row, Table, TableError, Wrong};
 
 use super::files::name_of;
-use super::sums::is_labelled;
-use super::votes::{ListedPrecinct, Turnout, VotesFile, key, warning};
+use super::sums::has_sum_label;
+use super::votes::{ListedPrecinct, Turnout, VotesFile, name_key, warning};
 
 /// Gives the precincts their turnout.
 pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableError> {
     let (table, name) = (Table::read(file, &["county"])?, name_of(file));
     let index = Index::new(&votes.precincts);
-    let (mut unmatched, mut sums) = (Vec::new(), Vec::new());
+    let (mut unmatched, mut sum_lines) = (Vec::new(), Vec::new());
     for row in table.rows() {
         match index
             .find(row, &votes.precincts)
@@ -24,7 +24,7 @@ pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableErr
                 return Err(row.wrong("", Wrong::Twice(precinct.row.text("precinct").to_owned())));
             }
             Some(precinct) => precinct.turnout = Some(turnout(row)?),
-            None if is_labelled(row) => sums.push(row.line()),
+            None if has_sum_label(row) => sum_lines.push(row.line()),
             None => unmatched.push(row.line()),
         }
     }
@@ -33,21 +33,23 @@ pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableErr
         .iter()
         .filter(|it| it.turnout.and_then(|turnout| turnout.attended).is_none());
     let unchecked = unchecked.map(|precinct| precinct.row.line()).collect();
-    let no_match = format!(
+    let no_match_text = format!(
         "not used, because no single precinct of `{}` has this county, id and name",
         votes.name
     );
-    let no_turnout = format!(
+    let unchecked_text = format!(
         "not checked against turnout, because `{name}` has no `attended` or `voters` for the precinct"
     );
     votes.warnings.extend(table.warnings());
     votes
         .warnings
-        .extend(warning(&name, sums, "left out as totals"));
-    votes.warnings.extend(warning(&name, unmatched, &no_match));
+        .extend(warning(&name, sum_lines, "left out as totals"));
     votes
         .warnings
-        .extend(warning(&votes.name, unchecked, &no_turnout));
+        .extend(warning(&name, unmatched, &no_match_text));
+    votes
+        .warnings
+        .extend(warning(&votes.name, unchecked, &unchecked_text));
     Ok(())
 }
 
@@ -104,12 +106,15 @@ impl Index {
     }
 
     fn find(&self, row: Row<'_>, precincts: &[ListedPrecinct<'_>]) -> Option<usize> {
-        let (id, name) = (row.text("precinct_id"), key(row.text("precinct")));
-        let lookup = |reference| self.positions.get(&(key(row.text("county")), reference));
-        let named = lookup(Reference::Name(name.clone()));
+        let (id, name) = (row.text("precinct_id"), name_key(row.text("precinct")));
+        let lookup = |reference| {
+            self.positions
+                .get(&(name_key(row.text("county")), reference))
+        };
+        let name_matches = lookup(Reference::Name(name.clone()));
         let positions = match (id, name.as_str()) {
             ("", "") => lookup(Reference::WholeCounty),
-            _ if id.is_empty() || !self.has_ids => named,
+            _ if id.is_empty() || !self.has_ids => name_matches,
             _ => lookup(Reference::id(id)),
         }?;
         let is_exact = |position: &usize| {
@@ -121,8 +126,8 @@ impl Index {
             .filter(|position| positions.len() == 1 || is_exact(position));
         let position = positions.next().filter(|_| positions.next().is_none())?;
         // The id of one precinct with the name of another one fits neither.
-        named
-            .is_none_or(|named| named.contains(&position))
+        name_matches
+            .is_none_or(|name_matches| name_matches.contains(&position))
             .then_some(position)
     }
 }

@@ -21,7 +21,7 @@ pub(super) struct VotesFile<'a> {
     pub(super) warnings: Vec<String>,
 }
 
-/// The rows of one precinct. County, name and candidates are in the form of [`key`].
+/// The rows of one precinct. County, name and candidates are in the form of [`name_key`].
 pub(super) struct ListedPrecinct<'a> {
     /// The first of them.
     pub(super) row: Row<'a>,
@@ -47,7 +47,7 @@ impl<'a> VotesFile<'a> {
     ) -> Result<Self, TableError> {
         let mut precincts = BTreeMap::new();
         for row in rows_of_office(path, table, office)? {
-            let (county, name) = (key(row.text("county")), key(row.text("precinct")));
+            let (county, name) = (name_key(row.text("county")), name_key(row.text("precinct")));
             let id_or_name = match row.text("precinct_id") {
                 "" => name.clone(),
                 id => id.to_owned(),
@@ -64,7 +64,7 @@ impl<'a> VotesFile<'a> {
             let candidate = row.text("candidate");
             if precinct
                 .votes
-                .insert(key(candidate), (row, row.count("votes")?))
+                .insert(name_key(candidate), (row, row.count("votes")?))
                 .is_some()
             {
                 return Err(row.wrong("candidate", Wrong::GroupTwice(candidate.to_owned())));
@@ -96,19 +96,19 @@ impl ListedPrecinct<'_> {
 fn rows_of_office<'a>(
     path: &Path,
     table: &'a Table,
-    chosen: Option<&str>,
+    office: Option<&str>,
 ) -> Result<Vec<Row<'a>>, TableError> {
     let offices: BTreeSet<&str> = table
         .rows()
         .map(|row| row.text("office"))
         .filter(|it| !it.is_empty())
         .collect();
-    let rows: Vec<Row<'a>> = match chosen.map(key) {
+    let rows: Vec<Row<'a>> = match office.map(name_key) {
         _ if offices.is_empty() => return Ok(table.rows().collect()),
         None if offices.len() == 1 => table.rows().collect(),
-        chosen => table
+        office => table
             .rows()
-            .filter(|row| Some(key(row.text("office"))) == chosen)
+            .filter(|row| Some(name_key(row.text("office"))) == office)
             .collect(),
     };
     if rows.is_empty() {
@@ -122,22 +122,22 @@ fn rows_of_office<'a>(
 }
 
 /// A warning about these lines of a file; `None` if there are none.
-pub(super) fn warning(file: &str, mut lines: Vec<u64>, what: &str) -> Option<String> {
+pub(super) fn warning(file: &str, mut lines: Vec<u64>, message: &str) -> Option<String> {
     lines.sort_unstable();
-    let named: Vec<String> = lines.iter().take(MAX_LINES).map(u64::to_string).collect();
-    let named = named.join(", ");
+    let listed: Vec<String> = lines.iter().take(MAX_LINES).map(u64::to_string).collect();
+    let listed = listed.join(", ");
     match lines.len() {
         0 => None,
-        1 => Some(format!("`{file}`, line {named}: {what}")),
-        2..=MAX_LINES => Some(format!("`{file}`, lines {named}: {what}")),
-        all => Some(format!(
-            "`{file}`, lines {named} and {} more: {what}",
-            all.saturating_sub(MAX_LINES)
+        1 => Some(format!("`{file}`, line {listed}: {message}")),
+        2..=MAX_LINES => Some(format!("`{file}`, lines {listed}: {message}")),
+        count => Some(format!(
+            "`{file}`, lines {listed} and {} more: {message}",
+            count.saturating_sub(MAX_LINES)
         )),
     }
 }
 
 /// A name in the form in which it is compared.
-pub(super) fn key(name: &str) -> String {
+pub(super) fn name_key(name: &str) -> String {
     words(name).join("-")
 }

@@ -54,10 +54,13 @@ fn counts_alone_are_audited_for_what_they_are() {
         ];
         assert_eq!(found, expected);
         assert_eq!(
-            (audit.reproduction.all.of, audit.worth.precincts.of),
+            (
+                audit.reproduction.all.total,
+                audit.exact_sdes.precincts.total
+            ),
             (0, 0)
         );
-        assert!(audit.unseen.contains_key(&FindingCode::Allocation));
+        assert!(audit.unanswerable.contains_key(&FindingCode::Allocation));
         let rows = audit.results.statewide.iter();
         let people: u64 = rows.filter_map(|row| row.numbers.first()).sum();
         assert_eq!(people, 148);

@@ -11,11 +11,11 @@ use crate::nist::file::{Contest, DeviceClass, Election, Selection};
 use crate::nist::{ATTENDEES, other_type};
 
 /// What is counted: the `Type` and `OtherType` of a cell.
-type Kind<'a> = (&'a str, &'a str);
+type CountType<'a> = (&'a str, &'a str);
 
 /// The part of a count that a cell contains. By default the whole.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-struct Part<'a> {
+struct Breakdown<'a> {
     round: Option<i64>,
     /// Type, `OtherType`, maker and model.
     devices: Option<[&'a str; 4]>,
@@ -23,9 +23,9 @@ struct Part<'a> {
 
 /// Cells by unit, kind and part.
 #[derive(Default)]
-struct Cells<'a>(BTreeMap<(&'a str, Kind<'a>, Part<'a>), TenThousandths>);
+struct Cells<'a>(BTreeMap<(&'a str, CountType<'a>, Breakdown<'a>), TenThousandths>);
 
-impl<'a> Part<'a> {
+impl<'a> Breakdown<'a> {
     fn new(round: Option<i64>, devices: Option<&'a DeviceClass>) -> Self {
         let devices = devices.map(|it| {
             [&it.r#type, &it.other_type, &it.manufacturer, &it.model].map(String::as_str)
@@ -35,29 +35,38 @@ impl<'a> Part<'a> {
 }
 
 impl<'a> Cells<'a> {
-    fn cell(&self, unit: &'a str, kind: Kind<'a>, part: Part<'a>) -> Option<TenThousandths> {
-        self.0.get(&(unit, kind, part)).copied()
+    fn cell(
+        &self,
+        unit: &'a str,
+        count_type: CountType<'a>,
+        breakdown: Breakdown<'a>,
+    ) -> Option<TenThousandths> {
+        self.0.get(&(unit, count_type, breakdown)).copied()
     }
 
     /// Whether a unit has any part of what is counted.
-    fn has(&self, unit: &'a str, kind: Kind<'a>) -> bool {
-        let mut from = self.0.range((unit, kind, Part::default())..);
-        from.next()
-            .is_some_and(|((other, same, _), _)| (*other, *same) == (unit, kind))
+    fn has(&self, unit: &'a str, count_type: CountType<'a>) -> bool {
+        let mut range = self.0.range((unit, count_type, Breakdown::default())..);
+        range
+            .next()
+            .is_some_and(|((other, other_type, _), _)| (*other, *other_type) == (unit, count_type))
     }
 
-    fn kinds(&self) -> BTreeSet<Kind<'a>> {
-        self.0.keys().map(|(_, kind, _)| *kind).collect()
+    fn count_types(&self) -> BTreeSet<CountType<'a>> {
+        self.0
+            .keys()
+            .map(|(_, count_type, _)| *count_type)
+            .collect()
     }
 
-    fn parts(&self, kind: Kind<'a>) -> BTreeSet<Part<'a>> {
-        let of_kind = self.0.keys().filter(|(_, other, _)| *other == kind);
-        of_kind.map(|(_, _, part)| *part).collect()
+    fn breakdowns(&self, count_type: CountType<'a>) -> BTreeSet<Breakdown<'a>> {
+        let keys = self.0.keys().filter(|(_, other, _)| *other == count_type);
+        keys.map(|(_, _, breakdown)| *breakdown).collect()
     }
 }
 
-fn number_kind(kind: Kind<'_>) -> NumberKind {
-    if kind.1 == other_type(&ColumnId::SDE) {
+fn number_kind(count_type: CountType<'_>) -> NumberKind {
+    if count_type.1 == other_type(&ColumnId::SDE) {
         NumberKind::Decimal
     } else {
         NumberKind::Whole
@@ -68,9 +77,9 @@ fn number_kind(kind: Kind<'_>) -> NumberKind {
 pub(super) fn check_ballots(tree: &Tree<'_>, election: &Election<'_>, problems: &mut Vec<Problem>) {
     let (mut cells, mut rejected) = (Cells::default(), Cells::default());
     for ballots in &election.ballot_counts {
-        let kind = (ballots.r#type.as_str(), ballots.other_type.as_str());
-        let part = Part::new(ballots.round, ballots.device_class.as_ref());
-        let key = (ballots.gp_unit_id.as_str(), kind, part);
+        let count_type = (ballots.r#type.as_str(), ballots.other_type.as_str());
+        let breakdown = Breakdown::new(ballots.round, ballots.device_class.as_ref());
+        let key = (ballots.gp_unit_id.as_str(), count_type, breakdown);
         if let Some(count) = ballots.ballots_rejected {
             add(&mut rejected, "BallotsRejected", key, count.get(), problems);
         }
@@ -84,7 +93,7 @@ pub(super) fn check_ballots(tree: &Tree<'_>, election: &Election<'_>, problems: 
         let Some(participated) = unit.voters_participated else {
             continue;
         };
-        let cast = cells.cell(&unit.id, ("other", ATTENDEES), Part::default());
+        let cast = cells.cell(&unit.id, ("other", ATTENDEES), Breakdown::default());
         if cast != Some(TenThousandths::from(participated) * 10_000) {
             let what = format!(
                 "VotersParticipated is `{participated}`, but BallotCounts has no such {ATTENDEES}"
@@ -101,29 +110,32 @@ pub(super) fn check_votes(tree: &Tree<'_>, contest: &Contest<'_>, problems: &mut
         .iter()
         .map(|selection| (selection, cells_of(selection, problems)))
         .collect();
-    let all: BTreeSet<(&str, Kind<'_>)> = selections
+    let cell_keys: BTreeSet<(&str, CountType<'_>)> = selections
         .iter()
         .flat_map(|(_, cells)| cells.0.keys())
-        .map(|(unit, kind, _)| (*unit, *kind))
+        .map(|(unit, count_type, _)| (*unit, *count_type))
         .collect();
     let district = contest.election_district_id.as_str();
     for (selection, cells) in &selections {
-        for (unit, kind) in all.iter().filter(|(unit, kind)| !cells.has(unit, *kind)) {
+        for (unit, count_type) in cell_keys
+            .iter()
+            .filter(|(unit, count_type)| !cells.has(unit, *count_type))
+        {
             let place = format!("{} at {unit}", selection.id);
-            let what = format!("has no {} where others have", kind.1);
+            let what = format!("has no {} where others have", count_type.1);
             problems.push(Problem::new(ProblemKind::MissingCell, place, what));
         }
         check_sums(tree, &selection.id, Some(district), cells, problems);
     }
-    check_complete(tree, district, &all, problems);
+    check_complete(tree, district, &cell_keys, problems);
 }
 
 fn cells_of<'a>(selection: &'a Selection<'_>, problems: &mut Vec<Problem>) -> Cells<'a> {
     let mut cells = Cells::default();
     for cell in &selection.vote_counts {
-        let kind = (cell.r#type.as_str(), cell.other_type.as_str());
-        let part = Part::new(cell.round, cell.device_class.as_ref());
-        let key = (cell.gp_unit_id.as_str(), kind, part);
+        let count_type = (cell.r#type.as_str(), cell.other_type.as_str());
+        let breakdown = Breakdown::new(cell.round, cell.device_class.as_ref());
+        let key = (cell.gp_unit_id.as_str(), count_type, breakdown);
         add(&mut cells, &selection.id, key, cell.count.get(), problems);
     }
     cells
@@ -132,30 +144,30 @@ fn cells_of<'a>(selection: &'a Selection<'_>, problems: &mut Vec<Problem>) -> Ce
 fn add<'a>(
     cells: &mut Cells<'a>,
     owner: &str,
-    key: (&'a str, Kind<'a>, Part<'a>),
+    key: (&'a str, CountType<'a>, Breakdown<'a>),
     digits: &str,
     problems: &mut Vec<Problem>,
 ) {
-    let (unit, kind, _) = key;
-    let mut problem = |what: ProblemKind| {
+    let (unit, count_type, _) = key;
+    let mut report = |what: ProblemKind| {
         let place = format!("{owner} at {unit}");
         problems.push(Problem::new(
             what,
             place,
-            format!("{} `{digits}`", name(kind)),
+            format!("{} `{digits}`", type_name(count_type)),
         ));
     };
-    match read(digits, number_kind(kind)) {
+    match read(digits, number_kind(count_type)) {
         Ok(count) => {
             if cells.0.insert(key, count).is_some() {
-                problem(ProblemKind::DoubleCell);
+                report(ProblemKind::DoubleCell);
             }
         }
-        Err(what) => problem(what),
+        Err(what) => report(what),
     }
 }
 
-fn name((r#type, other): Kind<'_>) -> &str {
+fn type_name((r#type, other): CountType<'_>) -> &str {
     if other.is_empty() { r#type } else { other }
 }
 
@@ -169,39 +181,42 @@ fn check_sums(
     problems: &mut Vec<Problem>,
 ) {
     let sets: Vec<_> = cells
-        .kinds()
+        .count_types()
         .into_iter()
-        .map(|kind| (kind, cells.parts(kind)))
+        .map(|count_type| (count_type, cells.breakdowns(count_type)))
         .collect();
     for parent in tree.units() {
         let is_optional = tree.is_only_district(&parent.id) && district != Some(&parent.id);
-        for (kind, parts) in &sets {
-            if is_optional && !cells.has(&parent.id, *kind) {
+        for (count_type, breakdowns) in &sets {
+            if is_optional && !cells.has(&parent.id, *count_type) {
                 continue;
             }
             let children: Vec<&str> = tree
                 .parts(parent)
-                .filter(|child| cells.has(child, *kind))
+                .filter(|child| cells.has(child, *count_type))
                 .collect();
             if children.is_empty() {
                 continue;
             }
             let place = format!("{owner} at {}", parent.id);
-            if !cells.has(&parent.id, *kind) {
-                let what = format!("has no {}, but its parts do", name(*kind));
+            if !cells.has(&parent.id, *count_type) {
+                let what = format!("has no {}, but its parts do", type_name(*count_type));
                 problems.push(Problem::new(ProblemKind::MissingCell, place, what));
                 continue;
             }
-            for part in parts {
-                let counts = children.iter().map(|id| cells.cell(id, *kind, *part));
+            for breakdown in breakdowns {
+                let counts = children
+                    .iter()
+                    .map(|id| cells.cell(id, *count_type, *breakdown));
                 let counts = counts.collect::<Option<Vec<_>>>();
                 // If the children are divided in another way, they do not add up to this part.
-                let (Some(total), Some(counts)) = (cells.cell(&parent.id, *kind, *part), counts)
+                let (Some(total), Some(counts)) =
+                    (cells.cell(&parent.id, *count_type, *breakdown), counts)
                 else {
                     continue;
                 };
                 problems.extend(
-                    sum_mismatch(*kind, total, &counts)
+                    sum_mismatch(*count_type, total, &counts)
                         .map(|what| Problem::new(ProblemKind::Sum, &place, what)),
                 );
             }
@@ -210,17 +225,21 @@ fn check_sums(
 }
 
 /// How a total differs from the sum of its parts, if it does.
-fn sum_mismatch(kind: Kind<'_>, total: TenThousandths, parts: &[TenThousandths]) -> Option<String> {
+fn sum_mismatch(
+    count_type: CountType<'_>,
+    total: TenThousandths,
+    parts: &[TenThousandths],
+) -> Option<String> {
     let sum: TenThousandths = parts.iter().sum();
     // The limit is half a ten-thousandth for each. To avoid fractions, twice the difference is compared.
-    let allowed = match number_kind(kind) {
+    let tolerance = match number_kind(count_type) {
         NumberKind::Whole => 0,
         NumberKind::Decimal => TenThousandths::try_from(parts.len()).unwrap_or(0) + 1,
     };
-    ((total - sum).abs() * 2 > allowed).then(|| {
+    ((total - sum).abs() * 2 > tolerance).then(|| {
         format!(
             "{} is {}, but its parts add up to {}",
-            name(kind),
+            type_name(count_type),
             decimal(total),
             decimal(sum)
         )
@@ -235,20 +254,23 @@ fn decimal(count: TenThousandths) -> String {
 fn check_complete(
     tree: &Tree<'_>,
     district: &str,
-    all: &BTreeSet<(&str, Kind<'_>)>,
+    cell_keys: &BTreeSet<(&str, CountType<'_>)>,
     problems: &mut Vec<Problem>,
 ) {
-    let kinds: BTreeSet<Kind<'_>> = all.iter().map(|(_, kind)| *kind).collect();
-    let within = tree.leaves(district).unwrap_or_default();
+    let count_types: BTreeSet<CountType<'_>> = cell_keys
+        .iter()
+        .map(|(_, count_type)| *count_type)
+        .collect();
+    let district_units = tree.leaves(district).unwrap_or_default();
     for unit in tree.units().filter(|unit| tree.is_leaf(unit)) {
-        let is_in_district = within.contains(unit.id.as_str());
-        for kind in &kinds {
-            let has = all.contains(&(unit.id.as_str(), *kind));
+        let is_in_district = district_units.contains(unit.id.as_str());
+        for count_type in &count_types {
+            let has_cell = cell_keys.contains(&(unit.id.as_str(), *count_type));
             let (problem, what) = match total_status(unit) {
-                Some("completed") if is_in_district && !has => {
+                Some("completed") if is_in_district && !has_cell => {
                     (ProblemKind::MissingCell, "is completed and has no")
                 }
-                Some("not-processed") if has => {
+                Some("not-processed") if has_cell => {
                     (ProblemKind::StrayCell, "is not processed and has")
                 }
                 _ => continue,
@@ -256,7 +278,7 @@ fn check_complete(
             problems.push(Problem::new(
                 problem,
                 &unit.id,
-                format!("{what} {}", name(*kind)),
+                format!("{what} {}", type_name(*count_type)),
             ));
         }
     }

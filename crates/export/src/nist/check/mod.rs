@@ -28,7 +28,7 @@ use std::fmt;
 use caucus::words;
 
 use super::file::File;
-use super::walk::{OtherMismatch, Walk, refers_to, walk};
+use super::walk::{OtherMismatch, Walk, target_classes, walk};
 use crate::Format;
 use crate::day::{Day, Moment};
 use crate::fault::{Difference, ExportFault};
@@ -151,11 +151,11 @@ fn check_contents(file: &File<'_>, problems: &mut Vec<Problem>) {
 /// Whether an id is valid in XML, as far as ASCII goes: letters, digits, `.`, `-` and `_`, beginning with a
 /// letter or `_`.
 fn is_ncname(id: &str) -> bool {
-    let begins = id
+    let has_valid_start = id
         .bytes()
         .next()
         .is_some_and(|byte| byte.is_ascii_alphabetic() || byte == b'_');
-    begins
+    has_valid_start
         && id
             .bytes()
             .all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte))
@@ -175,21 +175,21 @@ fn check_references(walk: &Walk<'_>, problems: &mut Vec<Problem>) {
     }
     for reference in &walk.references {
         let place = format!("{}.{}", reference.class, reference.field);
-        let allowed = refers_to(&reference.field).unwrap_or_default();
-        match classes.get(reference.to.as_ref()) {
-            Some(class) if allowed.contains(class) => {}
+        let allowed_classes = target_classes(&reference.field).unwrap_or_default();
+        match classes.get(reference.target.as_ref()) {
+            Some(class) if allowed_classes.contains(class) => {}
             Some(class) => {
-                let what = format!("`{}` is a {class}", reference.to);
+                let what = format!("`{}` is a {class}", reference.target);
                 problems.push(Problem::new(ProblemKind::WrongClass, place, what));
             }
             None => {
-                let what = format!("`{}` is nowhere in the file", reference.to);
+                let what = format!("`{}` is nowhere in the file", reference.target);
                 problems.push(Problem::new(ProblemKind::Dangling, place, what));
             }
         }
     }
-    for (place, other) in &walk.others {
-        problems.push(match other {
+    for (place, mismatch) in &walk.other_mismatches {
+        problems.push(match mismatch {
             OtherMismatch::Missing => Problem::new(
                 ProblemKind::OtherMissing,
                 place,

@@ -16,8 +16,8 @@ pub(super) enum NumberKind {
 
 /// Reads the digits of a count. Returns the kind of problem if they are not valid.
 pub(super) fn read(digits: &str, kind: NumberKind) -> Result<TenThousandths, ProblemKind> {
-    let plain = digits.strip_prefix('-').unwrap_or(digits);
-    let (whole, decimals) = plain.split_once('.').unwrap_or((plain, ""));
+    let unsigned = digits.strip_prefix('-').unwrap_or(digits);
+    let (whole, decimals) = unsigned.split_once('.').unwrap_or((unsigned, ""));
     let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
     if whole.is_empty()
         || whole.len() > 20
@@ -27,7 +27,7 @@ pub(super) fn read(digits: &str, kind: NumberKind) -> Result<TenThousandths, Pro
     {
         return Err(ProblemKind::BadNumber);
     }
-    if plain != digits {
+    if unsigned != digits {
         return Err(ProblemKind::Negative);
     }
     let significant = decimals.trim_end_matches('0');

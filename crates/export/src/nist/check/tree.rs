@@ -96,26 +96,26 @@ impl<'a> Tree<'a> {
                     "is not part of the election's scope",
                 )
             }));
-            let mut contested = BTreeSet::new();
+            let mut contest_units = BTreeSet::new();
             for contest in &election.contest {
                 let leaves = self
                     .leaves(&contest.election_district_id)
                     .unwrap_or_default();
                 let stated = (contest.sub_units_reported, contest.total_sub_units);
                 self.check_totals(&contest.id, stated, &leaves, problems);
-                contested.extend(leaves);
+                contest_units.extend(leaves);
             }
             if !election.contest.is_empty() {
                 check_status(
                     file,
-                    self.completed(&contested) == contested.len(),
+                    self.completed_count(&contest_units) == contest_units.len(),
                     problems,
                 );
             }
         }
     }
 
-    fn completed(&self, leaves: &BTreeSet<&str>) -> usize {
+    fn completed_count(&self, leaves: &BTreeSet<&str>) -> usize {
         leaves
             .iter()
             .filter(|id| self.unit(id).is_some_and(is_completed))
@@ -140,7 +140,7 @@ impl<'a> Tree<'a> {
         problems: &mut Vec<Problem>,
     ) {
         for (field, stated, actual) in [
-            ("SubUnitsReported", reported, self.completed(leaves)),
+            ("SubUnitsReported", reported, self.completed_count(leaves)),
             ("TotalSubUnits", total, leaves.len()),
         ] {
             if stated.and_then(|stated| usize::try_from(stated).ok()) != Some(actual) {
@@ -165,17 +165,17 @@ fn is_completed(unit: &GpUnit) -> bool {
     total_status(unit) == Some("completed")
 }
 
-fn check_status(file: &File<'_>, complete: bool, problems: &mut Vec<Problem>) {
+fn check_status(file: &File<'_>, is_complete: bool, problems: &mut Vec<Problem>) {
     let contradicts = match file.status.as_str() {
-        "unofficial-partial" | "pre-election" => complete,
-        "unofficial-complete" => !complete,
+        "unofficial-partial" | "pre-election" => is_complete,
+        "unofficial-complete" => !is_complete,
         _ => false,
     };
     if contradicts {
         let what = format!(
             "`{}`, and {} units are completed",
             file.status,
-            if complete { "all" } else { "not all" }
+            if is_complete { "all" } else { "not all" }
         );
         problems.push(Problem::new(ProblemKind::Status, "ElectionReport", what));
     }
