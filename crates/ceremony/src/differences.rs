@@ -29,9 +29,9 @@ pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
 
 fn diff_fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
     let field_texts = |manifest: &Manifest| {
-        let (all, receipt) = (manifest.nodes.len(), manifest.receipt_quorum());
+        let (node_count, receipt_quorum) = (manifest.nodes.len(), manifest.receipt_quorum());
         let quorums = format!(
-            "{receipt} of {all} for a receipt, {} of {all} for final level",
+            "{receipt_quorum} of {node_count} for a receipt, {} of {node_count} for final level",
             manifest.final_quorum()
         );
         [

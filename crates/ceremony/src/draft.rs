@@ -99,20 +99,20 @@ pub fn draft(
     id: [u8; 16],
     now: UnixSeconds,
 ) -> Result<Draft, Error> {
-    check_fit(&parts.roster, &parts.rules)?;
+    check_roster_fit(&parts.roster, &parts.rules)?;
     check_roll(parts)?;
-    let drafted = build_draft(parts, before, id, now);
-    let bytes = drafted.files.roster.len() + drafted.files.roll.len();
+    let new_draft = build_draft(parts, before, id, now);
+    let bytes = new_draft.files.roster.len() + new_draft.files.roll.len();
     check_bytes(parts.roster.unit_count(), bytes)?;
-    check_text(&drafted.content)?;
+    check_manifest(&new_draft.content)?;
     if let Some(before) = before {
-        check_step(before.manifest, &drafted.content)?;
+        check_succession(before.manifest, &new_draft.content)?;
     }
-    Ok(drafted)
+    Ok(new_draft)
 }
 
 /// Checks that the roster fits the rules, and that every sheet fits into a note.
-pub(super) fn check_fit(roster: &Roster, rules: &Rules) -> Result<(), Error> {
+pub(super) fn check_roster_fit(roster: &Roster, rules: &Rules) -> Result<(), Error> {
     if let Some(unit) = roster.unknown_pool(rules) {
         return Err(Error::UnknownPool(unit.id.clone()));
     }
@@ -131,12 +131,12 @@ pub(super) fn build_draft(
 ) -> Draft {
     let (roster, rules) = (parts.roster.to_string(), parts.rules.to_string());
     let roll = parts.roll.to_string();
-    let counted = |lines, file: &str| CountedFile {
-        count: count(lines),
+    let counted_file = |lines, file: &str| CountedFile {
+        count: to_u64(lines),
         hash: hash(file),
     };
     // The hashes of the policies are added later, because the policies are made from the version's keys.
-    let unknown = sha256(b"");
+    let placeholder = sha256(b"");
     let mut content = Manifest {
         header: Header {
             election: parts.election.clone(),
@@ -151,7 +151,7 @@ pub(super) fn build_draft(
         origin: parts.origin.clone(),
         recovered: None,
         lost: Vec::new(),
-        authority: authority(parts),
+        authority: authority_of(parts),
         keys: sorted(&parts.people, |person| {
             format!("{} {}", person.role, person.key)
         }),
@@ -160,10 +160,10 @@ pub(super) fn build_draft(
         witnesses: sorted(&parts.witnesses, |witness| witness.id.clone()),
         opens: parts.opens,
         closes: parts.closes,
-        receipt_policy: unknown,
-        final_policy: unknown,
-        roll: counted(parts.roll.line_count(), &roll),
-        roster: counted(parts.roster.unit_count(), &roster),
+        receipt_policy: placeholder,
+        final_policy: placeholder,
+        roll: counted_file(parts.roll.line_count(), &roll),
+        roster: counted_file(parts.roster.unit_count(), &roster),
         rules: hash(&rules),
     };
     let [receipt_policy, final_policy] = set_policy_hashes(&mut content);
@@ -194,7 +194,7 @@ pub(super) fn genesis(before: &Before<'_>) -> Hash {
 }
 
 /// Checks the manifest by its own rules, as every node and verifier does.
-pub(super) fn check_text(content: &Manifest) -> Result<(), Error> {
+pub(super) fn check_manifest(content: &Manifest) -> Result<(), Error> {
     let text = content.text();
     let limits = note::Limits::MANIFEST;
     // The signatures are added later. There is room for thirty-two with the longest names.
@@ -211,7 +211,7 @@ pub(super) fn check_text(content: &Manifest) -> Result<(), Error> {
 }
 
 /// Checks what a version may not change. Programs that open a bundle would refuse such a version.
-fn check_step(before: &Manifest, content: &Manifest) -> Result<(), Error> {
+fn check_succession(before: &Manifest, content: &Manifest) -> Result<(), Error> {
     let bad_manifest = |what: &str| Err(Error::BadManifest(what.to_owned()));
     if before.header.election != content.header.election {
         return bad_manifest("it names another election than the version before it");
@@ -224,9 +224,9 @@ fn check_step(before: &Manifest, content: &Manifest) -> Result<(), Error> {
     }
     for old in before.nodes.iter().chain(&before.spares) {
         let mut lines = content.nodes.iter().chain(&content.spares);
-        let reused =
+        let reused_node =
             lines.find(|new| (new.ordinal == old.ordinal || new.id == old.id) && *new != old);
-        if let Some(new) = reused {
+        if let Some(new) = reused_node {
             return bad_manifest(&format!(
                 "node {} ({}) was a different node before; ordinals and ids are never used again",
                 new.ordinal, new.id
@@ -252,21 +252,19 @@ fn check_roll(parts: &Parts) -> Result<(), Error> {
         }
     }
     let keys = parts.roll.keys().map(|(unit, ..)| unit);
-    let mut named = keys.chain(parts.roll.vouchers().map(|(unit, _)| unit));
-    match named.find(|unit| parts.roster.unit(unit).is_none()) {
+    let mut roll_units = keys.chain(parts.roll.vouchers().map(|(unit, _)| unit));
+    match roll_units.find(|unit| parts.roster.unit(unit).is_none()) {
         Some(unit) => Err(Error::Roll(format!("the roster has no unit `{unit}`"))),
         None => Ok(()),
     }
 }
 
-fn authority(parts: &Parts) -> Authority {
-    let of_authority = parts
+fn authority_of(parts: &Parts) -> Authority {
+    let members = parts
         .people
         .iter()
         .filter(|person| person.role == Role::Authority);
-    let names: BTreeSet<_> = of_authority
-        .map(|person| person.key.name().clone())
-        .collect();
+    let names: BTreeSet<_> = members.map(|person| person.key.name().clone()).collect();
     Authority {
         threshold: parts.threshold,
         names: names.into_iter().collect(),
@@ -282,7 +280,7 @@ fn sorted<T: Clone, K: Ord>(list: &[T], key: impl Fn(&T) -> K) -> Vec<T> {
 /// Checks the files of a manifest: each must exist, have the hash that the manifest names, and be valid
 /// for its purpose.
 pub fn check_files(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Result<(), Error> {
-    let text = |what: &str, hash: &Hash| {
+    let file_text = |what: &str, hash: &Hash| {
         let bytes = files.get(hash).filter(|bytes| sha256(bytes) == *hash);
         bytes
             .and_then(|bytes| std::str::from_utf8(bytes).ok())
@@ -293,7 +291,7 @@ pub fn check_files(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Resu
             })
     };
     let file_error = |what: &str, why: String| Error::File(format!("the {what} file: {why}"));
-    if text("receipt policy", &manifest.receipt_policy)?
+    if file_text("receipt policy", &manifest.receipt_policy)?
         != Policy::receipt_for(manifest).to_string()
     {
         return Err(file_error(
@@ -301,20 +299,21 @@ pub fn check_files(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Resu
             "it is not the majority of the nodes".into(),
         ));
     }
-    if !Policy::is_final_file(manifest, text("final policy", &manifest.final_policy)?) {
+    if !Policy::is_final_file(manifest, file_text("final policy", &manifest.final_policy)?) {
         let why = "it is not the strong quorum and an outside witness";
         return Err(file_error("final policy", why.into()));
     }
-    Rules::parse(text("rule", &manifest.rules)?).map_err(|e| file_error("rule", e.to_string()))?;
-    let roster = Roster::parse(text("roster", &manifest.roster.hash)?)
+    Rules::parse(file_text("rule", &manifest.rules)?)
+        .map_err(|e| file_error("rule", e.to_string()))?;
+    let roster = Roster::parse(file_text("roster", &manifest.roster.hash)?)
         .map_err(|error| file_error("roster", error.to_string()))?;
-    let roll = Roll::parse(text("roll", &manifest.roll.hash)?)
+    let roll = Roll::parse(file_text("roll", &manifest.roll.hash)?)
         .map_err(|error| file_error("roll", error.to_string()))?;
     for (what, actual, stated) in [
         ("roster", roster.unit_count(), manifest.roster.count),
         ("roll", roll.line_count(), manifest.roll.count),
     ] {
-        if count(actual) != stated {
+        if to_u64(actual) != stated {
             return Err(file_error(
                 what,
                 format!("it has {actual} lines, the manifest says {stated}"),
@@ -328,6 +327,6 @@ pub(super) fn hash(file: &str) -> Hash {
     sha256(file.as_bytes())
 }
 
-fn count(number: usize) -> u64 {
+fn to_u64(number: usize) -> u64 {
     u64::try_from(number).unwrap_or(u64::MAX)
 }

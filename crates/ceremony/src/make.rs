@@ -11,14 +11,14 @@ use receipt::{
     Bundle, BundledManifest, Fingerprint, Manifest, NodeId, NodeLine, PersonKey, VoucherCode,
 };
 
-use super::draft::{Draft, Files, Parts, build_draft, check_fit, hash};
+use super::draft::{Draft, Files, Parts, build_draft, check_roster_fit, hash};
 use super::error::Error;
 use super::plan::{NodePlan, Plan};
 use super::size::check_units;
 
 /// How many people of each role are made: as many as must sign an act together, and one more if one may
 /// be lost on the night.
-const PEOPLE: [(Role, u8); 6] = [
+const PEOPLE_PER_ROLE: [(Role, u8); 6] = [
     (Role::Admin, 2),
     (Role::Observer, 1),
     (Role::Operator, 4),
@@ -28,7 +28,7 @@ const PEOPLE: [(Role, u8); 6] = [
 ];
 
 /// How many people have authority keys, and how many of them sign a manifest.
-const AUTHORITY: (u8, u64) = (3, 2);
+const AUTHORITY_SIZES: (u8, u64) = (3, 2);
 
 /// An election with all its secret keys.
 #[derive(derive_more::Debug)]
@@ -102,7 +102,7 @@ fn default_names() -> Names {
         let names = (1..=count).map(|number| format!("{role}-{number}"));
         (role, names.collect())
     };
-    PEOPLE.into_iter().map(names_for_role).collect()
+    PEOPLE_PER_ROLE.into_iter().map(names_for_role).collect()
 }
 
 /// Makes an election. The same plan, random bytes and time give the same election.
@@ -118,7 +118,7 @@ pub fn make_for(
     random: &mut impl Random,
     now: UnixSeconds,
 ) -> Result<Made, Error> {
-    check_fit(&plan.roster, &plan.rules)?;
+    check_roster_fit(&plan.roster, &plan.rules)?;
     let people = make_people(&plan, names, random)?;
     let units = make_units(&plan.election, &plan.roster, plan.vouchers_per_unit, random)?;
     let nodes = make_nodes(&plan, random)?;
@@ -146,8 +146,8 @@ pub fn assemble(
         election: plan.election.clone(),
         origin: plan.origin.clone(),
         kind: plan.kind,
-        threshold: AUTHORITY.1,
-        people: verifiers(&people),
+        threshold: AUTHORITY_SIZES.1,
+        people: public_keys(&people),
         nodes: nodes.iter().map(NodeKeys::line).collect(),
         spares: Vec::new(),
         witnesses: plan.witnesses.iter().map(|it| it.line.clone()).collect(),
@@ -160,11 +160,11 @@ pub fn assemble(
     let Draft { content, files } = build_draft(&parts, None, random.id(), now);
     let text = content.text();
     let signers = people.get(&Role::Authority).into_iter().flatten();
-    let lines = signers
-        .take(usize::try_from(AUTHORITY.1).unwrap_or(usize::MAX))
+    let signatures = signers
+        .take(usize::try_from(AUTHORITY_SIZES.1).unwrap_or(usize::MAX))
         .map(|key| key.sign(&text))
         .collect();
-    let manifest = SignedNote::assemble(&text, lines)?;
+    let manifest = SignedNote::assemble(&text, signatures)?;
     receipt::Leaf::parse(&manifest).map_err(|error| Error::BadManifest(error.to_string()))?;
     let bundle = bundle_of(&manifest, &files);
     let genesis = manifest.text_hash();
@@ -202,8 +202,8 @@ fn make_people(
     random: &mut impl Random,
 ) -> Result<BTreeMap<Role, Vec<SignerKey>>, Error> {
     let mut people: BTreeMap<Role, Vec<SignerKey>> = BTreeMap::new();
-    for number in 1..=AUTHORITY.0 {
-        let key = signer(&format!("{}/authority/A{number}", plan.election), random)?;
+    for number in 1..=AUTHORITY_SIZES.0 {
+        let key = new_signer(&format!("{}/authority/A{number}", plan.election), random)?;
         people.entry(Role::Authority).or_default().push(key);
     }
     let mut names = names.clone();
@@ -216,7 +216,7 @@ fn make_people(
     }
     for (role, role_names) in &names {
         for name in role_names {
-            let key = signer(&format!("{}/hq/{name}", plan.election), random)?;
+            let key = new_signer(&format!("{}/hq/{name}", plan.election), random)?;
             people.entry(*role).or_default().push(key);
         }
     }
@@ -324,18 +324,18 @@ pub fn make_roll(units: &BTreeMap<UnitId, UnitKeys>) -> Result<Roll, Error> {
 }
 
 /// The public halves of people's keys.
-fn verifiers(people: &BTreeMap<Role, Vec<SignerKey>>) -> Vec<PersonKey> {
-    let of_role = |(role, keys): (&Role, &Vec<SignerKey>)| -> Vec<PersonKey> {
+fn public_keys(people: &BTreeMap<Role, Vec<SignerKey>>) -> Vec<PersonKey> {
+    let role_keys = |(role, keys): (&Role, &Vec<SignerKey>)| -> Vec<PersonKey> {
         let person = |key: &SignerKey| PersonKey {
             role: *role,
             key: key.verifier().clone(),
         };
         keys.iter().map(person).collect()
     };
-    people.iter().flat_map(of_role).collect()
+    people.iter().flat_map(role_keys).collect()
 }
 
-fn signer(name: &str, random: &mut impl Random) -> Result<SignerKey, Error> {
+fn new_signer(name: &str, random: &mut impl Random) -> Result<SignerKey, Error> {
     Ok(SignerKey::from_seed(key_name(name)?, random.seed()))
 }
 

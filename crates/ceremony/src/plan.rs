@@ -77,17 +77,17 @@ impl NodePlan {
     ///
     /// `None` if the ports do not fit or there are no nodes.
     pub fn on_loopback(count: u16, base_port: u16) -> Option<Vec<NodePlan>> {
-        let plan = |number: u16| {
-            let first = base_port.checked_add(number.checked_sub(1)?.checked_mul(10)?)?;
+        let node_plan = |number: u16| {
+            let first_port = base_port.checked_add(number.checked_sub(1)?.checked_mul(10)?)?;
             let port = |offset: u16| {
                 Some(SocketAddr::from((
                     [127, 0, 0, 1],
-                    first.checked_add(offset)?,
+                    first_port.checked_add(offset)?,
                 )))
             };
             NodePlan::numbered('n', u64::from(number), [port(0)?, port(1)?, port(2)?])
         };
-        (count > 0 && base_port > 0).then(|| (1..=count).map(plan).collect())?
+        (count > 0 && base_port > 0).then(|| (1..=count).map(node_plan).collect())?
     }
 
     /// A node whose id is this letter and its ordinal. The addresses are for clients, peers and

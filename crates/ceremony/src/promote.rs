@@ -28,32 +28,32 @@ pub fn names_of(manifest: &Manifest) -> Names {
 
 /// What the live election would share with the rehearsal, as texts. The list must be empty.
 pub fn carried_over(rehearsal: &[Version], live: &Made) -> Vec<String> {
-    let mut shared = BTreeSet::new();
-    let new = Identities::new(
+    let mut shared_items = BTreeSet::new();
+    let live_ids = Identities::new(
         &live.content,
         &Roll::parse(&live.files.roll).unwrap_or_default(),
     );
     for version in rehearsal {
         let manifest = version.manifest();
         if manifest.header.election == live.content.header.election {
-            shared.insert(format!("the name of the election, {}", live.plan.election));
+            shared_items.insert(format!("the name of the election, {}", live.plan.election));
         }
         if manifest.origin == live.content.origin {
-            shared.insert(format!("the name of the log, {}", live.content.origin));
+            shared_items.insert(format!("the name of the log, {}", live.content.origin));
         }
         if manifest.header.id == live.content.header.id || *version.hash() == live.genesis {
-            shared.insert("the manifest itself".to_owned());
+            shared_items.insert("the manifest itself".to_owned());
         }
         let old = Identities::new(manifest, version.roll());
-        let keys = new
+        let keys = live_ids
             .keys
             .iter()
             .filter(|(key, _)| old.keys.iter().any(|(old, _)| old == key));
-        shared.extend(keys.map(|(_, name)| format!("the key of {name}")));
-        let vouchers = new.vouchers.intersection(&old.vouchers);
-        shared.extend(vouchers.map(|(unit, _)| format!("a voucher of {unit}")));
+        shared_items.extend(keys.map(|(_, name)| format!("the key of {name}")));
+        let vouchers = live_ids.vouchers.intersection(&old.vouchers);
+        shared_items.extend(vouchers.map(|(unit, _)| format!("a voucher of {unit}")));
     }
-    shared.into_iter().collect()
+    shared_items.into_iter().collect()
 }
 
 /// Everything in a version that a person could use who knows the secret of it.
@@ -120,7 +120,7 @@ mod tests {
     fn every_key_and_voucher_that_would_be_carried_over_is_named() {
         let rehearsal = made("dry-run", ElectionKind::Rehearsal, 7);
         let opened = Election::open(&rehearsal.bundle, rehearsal.fingerprint).unwrap();
-        let shared = carried_over(opened.versions(), &made("night", ElectionKind::Live, 7));
+        let shared_items = carried_over(opened.versions(), &made("night", ElectionKind::Live, 7));
         for expected in [
             "the key of night/hq/registrar-2",
             "the key of night/P-0001/b",
@@ -128,8 +128,8 @@ mod tests {
             "a voucher of P-0002",
         ] {
             assert!(
-                shared.iter().any(|line| line == expected),
-                "{expected}: {shared:?}"
+                shared_items.iter().any(|line| line == expected),
+                "{expected}: {shared_items:?}"
             );
         }
         let other = made("night", ElectionKind::Live, 8);

@@ -43,18 +43,18 @@ pub fn recovering<L: AsRef<[u8]>>(
     now: UnixSeconds,
 ) -> Result<Recovering, RecoverError> {
     let mut frontier = Frontier::new();
-    let mut last = None;
+    let mut last_manifest = None;
     for leaf in leaves {
         frontier.push(leaf_hash(leaf.as_ref()));
         if let Ok((Leaf::Manifest(manifest), _)) = Leaf::parse_entry(leaf.as_ref()) {
-            last = Some(*manifest);
+            last_manifest = Some(*manifest);
         }
     }
-    let before = last
+    let before = last_manifest
         .filter(|manifest| manifest.genesis() == *election.genesis())
         .ok_or(RecoverError::OtherElection)?;
-    let used = |version: &receipt::Version| version.manifest().origin == origin;
-    if election.versions().iter().any(used) {
+    let uses_origin = |version: &receipt::Version| version.manifest().origin == origin;
+    if election.versions().iter().any(uses_origin) {
         return Err(RecoverError::OldOrigin(origin));
     }
     let text = before.text();
@@ -110,8 +110,8 @@ pub fn restored_keys<L: AsRef<[u8]>>(before: &Manifest, leaves: &[L]) -> Vec<Per
 /// The people of headquarters, including those who were enrolled after the last version. Each of these
 /// takes the place of the person whom they replaced. A revoked key may stay listed: that does not make it
 /// valid again, and each role needs enough people.
-fn apply_enrolments(listed: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<PersonKey> {
-    let mut people = listed;
+fn apply_enrolments(listed_keys: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<PersonKey> {
+    let mut people = listed_keys;
     for enrol in enrolments {
         let Place::Role(role) = enrol.place else {
             continue;

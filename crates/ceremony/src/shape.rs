@@ -13,10 +13,10 @@ const COUNTIES: [(&str, &str, u64, u64); 3] = [
 ];
 
 /// Delegates of the precincts in turn. The first elects one delegate, so its whole room is one group.
-const DELEGATES: [u64; 6] = [1, 2, 3, 5, 7, 9];
+const PRECINCT_DELEGATES: [u64; 6] = [1, 2, 3, 5, 7, 9];
 
 /// How many people may vote in the precincts of a count, in turn.
-const VOTERS: [u64; 6] = [180, 420, 650, 900, 1_400, 2_300];
+const PRECINCT_VOTERS: [u64; 6] = [180, 420, 650, 900, 1_400, 2_300];
 
 /// A roster of `units` units, at least one: every eighth is a satellite if the rules have a pool,
 /// the others are precincts spread over three counties. The same number gives the same roster.
@@ -39,9 +39,9 @@ pub fn small_roster(units: u32, rules: &Rules) -> Result<Roster, String> {
     });
     let pool = rules.pools().last().map(|pool| pool.id.clone());
     let sizes = if rules.award().is_some() {
-        DELEGATES
+        PRECINCT_DELEGATES
     } else {
-        VOTERS
+        PRECINCT_VOTERS
     };
     let mut sheets = rules.sheets().map(|(id, _)| id).cycle();
     let unit = |number: u32| match &pool {
@@ -56,7 +56,7 @@ pub fn small_roster(units: u32, rules: &Rules) -> Result<Roster, String> {
 
 fn satellite(number: u32, pool: PoolId) -> Result<Unit, String> {
     Ok(Unit {
-        id: id(&format!("S-{number:04}"))?,
+        id: unit_id(&format!("S-{number:04}"))?,
         kind: Kind::Satellite { pool },
         name: format!("Satellite {number}"),
     })
@@ -71,7 +71,7 @@ fn precinct(number: u32, sizes: [u64; 6], sheet: Option<SheetId>) -> Result<Unit
         .ok_or("there are three counties")?;
     let size = sizes.into_iter().cycle().nth(index);
     Ok(Unit {
-        id: id(&format!("P-{number:04}"))?,
+        id: unit_id(&format!("P-{number:04}"))?,
         kind: Kind::Precinct {
             county: CountyId::parse(county).map_err(|error| error.to_string())?,
             size,
@@ -81,7 +81,7 @@ fn precinct(number: u32, sizes: [u64; 6], sheet: Option<SheetId>) -> Result<Unit
     })
 }
 
-fn id(text: &str) -> Result<UnitId, String> {
+fn unit_id(text: &str) -> Result<UnitId, String> {
     UnitId::parse(text).map_err(|error| error.to_string())
 }
 

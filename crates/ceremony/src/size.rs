@@ -11,17 +11,17 @@ use super::error::Error;
 /// time, unit, seq, supersedes, channel, voucher, and the signatures of two operators, `— <name> <base64
 /// of id and signature>`.
 const NOTE_OVERHEAD: (usize, usize) = {
-    const NUMBER: usize = 16;
-    const TOKEN: usize = caucus::TOKEN_MAX;
-    const HASH: usize = 44;
+    const NUMBER_BYTES: usize = 16;
+    const TOKEN_BYTES: usize = caucus::TOKEN_MAX;
+    const HASH_BYTES: usize = 44;
     let head = 28
-        + (10 + TOKEN)
-        + (9 + HASH)
+        + (10 + TOKEN_BYTES)
+        + (9 + HASH_BYTES)
         + 36
-        + (6 + NUMBER)
-        + (6 + TOKEN)
-        + (5 + NUMBER)
-        + (12 + HASH)
+        + (6 + NUMBER_BYTES)
+        + (6 + TOKEN_BYTES)
+        + (5 + NUMBER_BYTES)
+        + (12 + HASH_BYTES)
         + 14
         + 31;
     (head + 1 + 2 * (KeyName::MAX_LEN + 4 + 96 + 1), 10 + 3)
@@ -33,14 +33,14 @@ const MAX_BYTES: usize = 15 * 1024 * 1024 - 256 * 1024;
 
 /// Refuses a roster that is too large with the keys and vouchers that an election of this name would have.
 pub fn check_units(roster: &Roster, election: &str, vouchers: u8) -> Result<(), Error> {
-    let roll = roster.units().map(|unit| {
-        let id = unit.id.as_str().len();
+    let roll_bytes = roster.units().map(|unit| {
+        let id_bytes = unit.id.as_str().len();
         // `<id> a <election>/<id>/a+<key id>+<key>` and `<id> v <hash>`
-        3 * (2 * id + election.len() + 61) + usize::from(vouchers) * (id + 48)
+        3 * (2 * id_bytes + election.len() + 61) + usize::from(vouchers) * (id_bytes + 48)
     });
     check_bytes(
         roster.unit_count(),
-        roster.to_string().len() + roll.sum::<usize>(),
+        roster.to_string().len() + roll_bytes.sum::<usize>(),
     )
 }
 
@@ -49,9 +49,9 @@ pub(super) fn check_bytes(units: usize, bytes: usize) -> Result<(), Error> {
     if bytes <= MAX_BYTES {
         return Ok(());
     }
-    let fit = MAX_BYTES / bytes.div_ceil(units.max(1));
+    let max_units = MAX_BYTES / bytes.div_ceil(units.max(1));
     Err(Error::File(format!(
-        "this election has {units} precincts, and the limit with such ids and names is {fit}: with their keys they \
+        "this election has {units} precincts, and the limit with such ids and names is {max_units}: with their keys they \
          must fit into 15 MiB. Use shorter ids, a shorter name for the election or fewer vouchers, or hold several elections"
     )))
 }
@@ -61,7 +61,7 @@ const MAX_COUNT: u64 = 1 << 53;
 
 /// With contests, room is kept for this number in every cell. No precinct has more voters, and room for
 /// [`MAX_COUNT`] would cost a sheet a quarter of its cells.
-const PRECINCT_COUNT: u64 = 9_999_999;
+const MAX_PRECINCT_COUNT: u64 = 9_999_999;
 
 /// With contests, room is kept for sums of this many digits: a hundred times the people of the world.
 const SUM_DIGITS: usize = 12;
@@ -94,9 +94,9 @@ fn check_sheets(rules: &Rules) -> Result<(), Error> {
     let named = rules
         .sheets()
         .map(|(id, sheet)| (format!("the sheet `{id}`"), sheet));
-    let only = rules.sheets().next().is_none();
-    let only = only.then(|| ("all contests".to_owned(), rules));
-    for (sheet, rules) in named.chain(only) {
+    let only_sheet = rules.sheets().next().is_none();
+    let only_sheet = only_sheet.then(|| ("all contests".to_owned(), rules));
+    for (sheet, rules) in named.chain(only_sheet) {
         let (bytes, lines) = longest_note(rules, rules.form().columns().len());
         if !fits_in_note((bytes, lines)) {
             return Err(Error::ContestsTooLarge { sheet, bytes });
@@ -108,13 +108,13 @@ fn check_sheets(rules: &Rules) -> Result<(), Error> {
 /// A totals leaf has the limits of a manifest. It has fewer lines than that allows, however many groups there are.
 fn check_totals(rules: &Rules) -> Result<(), Error> {
     // First line, election, genesis, leaf index and the hash of the results.
-    const HEAD: usize = 25 + (10 + caucus::TOKEN_MAX) + (9 + 44) + (4 + 16) + (9 + 44);
+    const HEADER_BYTES: usize = 25 + (10 + caucus::TOKEN_MAX) + (9 + 44) + (4 + 16) + (9 + 44);
     // `row <group> <sum>… <sum>/1`
-    let sums = (rules.form().columns().len() + 1) * (1 + SUM_DIGITS);
+    let sum_bytes = (rules.form().columns().len() + 1) * (1 + SUM_DIGITS);
     let rows = rules.groups().iter();
-    let bytes = HEAD
+    let bytes = HEADER_BYTES
         + rows
-            .map(|group| 4 + group.id.as_str().len() + sums + 3)
+            .map(|group| 4 + group.id.as_str().len() + sum_bytes + 3)
             .sum::<usize>();
     if bytes <= Limits::MANIFEST.bytes {
         return Ok(());
@@ -132,7 +132,7 @@ fn fits_in_note((bytes, lines): (usize, usize)) -> bool {
 /// all possible evidence.
 fn longest_note(rules: &Rules, columns: usize) -> (usize, usize) {
     let count = if rules.has_contests() {
-        PRECINCT_COUNT
+        MAX_PRECINCT_COUNT
     } else {
         MAX_COUNT
     };
@@ -175,11 +175,11 @@ fn longest_tie(rules: &Rules) -> Option<Tie> {
         .iter()
         .map(|group| group.id.clone())
         .collect();
-    let longest = groups
+    let longest_id = groups
         .iter()
         .max_by_key(|group| group.as_str().len())?
         .clone();
-    Tie::new(TieKind::Reduce, groups, longest, Chance::Straws).ok()
+    Tie::new(TieKind::Reduce, groups, longest_id, Chance::Straws).ok()
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use client_core::random::Random;
 use note::UnixSeconds;
 use receipt::{Effect, Manifest, NodeId, NodeLine};
 
-use super::draft::{Before, check_text, genesis, set_policy_hashes};
+use super::draft::{Before, check_manifest, genesis, set_policy_hashes};
 use super::error::Error;
 
 /// A version that is ready to be activated.
@@ -64,7 +64,7 @@ fn collect_successors(
     let genesis = genesis(&before);
     for old_node in &before.manifest.nodes {
         for spare in &before.manifest.spares {
-            let mut content = replaced(before.manifest, old_node, spare);
+            let mut content = with_spare(before.manifest, old_node, spare);
             content.header.genesis = Some(genesis);
             content.header.id = SubmissionId::from_bytes(random.id());
             content.header.time = now;
@@ -72,9 +72,9 @@ fn collect_successors(
             content.previous = Some(before.hash);
             content.effect = Effect::OnceActivated;
             let [receipt_policy, final_policy] = set_policy_hashes(&mut content);
-            check_text(&content)?;
+            check_manifest(&content)?;
             let swaps = [swaps, &[(old_node.id.clone(), spare.id.clone())]].concat();
-            let next = Before {
+            let next_version = Before {
                 manifest: &content,
                 hash: merkle::sha256(content.text().as_bytes()),
             };
@@ -84,14 +84,14 @@ fn collect_successors(
                 receipt_policy,
                 final_policy,
             });
-            collect_successors(next, &swaps, remaining_depth, random, now, all)?;
+            collect_successors(next_version, &swaps, remaining_depth, random, now, all)?;
         }
     }
     Ok(())
 }
 
 /// The manifest with one node removed and one spare in its place.
-fn replaced(manifest: &Manifest, old_node: &NodeLine, spare: &NodeLine) -> Manifest {
+fn with_spare(manifest: &Manifest, old_node: &NodeLine, spare: &NodeLine) -> Manifest {
     let mut content = manifest.clone();
     content.recovered = None;
     content.lost = Vec::new();

@@ -63,7 +63,7 @@ pub enum WriteError {
 
 /// Writes the whole folder, which must be empty or not exist yet.
 pub fn write(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Written, WriteError> {
-    make_empty(folder)?;
+    ensure_empty(folder)?;
     write_files(&made.files, &made.genesis, folder)?;
     write_file(&folder.join("manifest.note"), made.manifest.bytes())?;
     let bundle = folder.join("bundle");
@@ -71,7 +71,7 @@ pub fn write(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Written, Wr
     write_people(made, folder)?;
     write_chairs(&made.units, folder)?;
     let node_configs = write_nodes(made, folder, now)?;
-    write_file(&folder.join("tally.env"), environment(made, folder))?;
+    write_file(&folder.join("tally.env"), env_file_text(made, folder))?;
     Ok(Written {
         folder: folder.to_owned(),
         node_configs,
@@ -84,17 +84,17 @@ pub fn write(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Written, Wr
 /// this date.
 #[deprecated(note = "`write_calendar` also writes the time zone")]
 pub fn write_day(written: &Written, day: &str) -> Result<(), WriteError> {
-    write_publisher(written, &format!("day = \"{day}\"\n"))
+    append_publisher(written, &format!("day = \"{day}\"\n"))
 }
 
 /// Adds the day of the caucuses and their time zone, `America/Chicago`, to the configurations of the nodes. Pages show
 /// times in that zone.
 pub fn write_calendar(written: &Written, day: &str, time_zone: &str) -> Result<(), WriteError> {
     let lines = format!("day = \"{day}\"\ntime_zone = \"{time_zone}\"\n");
-    write_publisher(written, &lines)
+    append_publisher(written, &lines)
 }
 
-fn write_publisher(written: &Written, lines: &str) -> Result<(), WriteError> {
+fn append_publisher(written: &Written, lines: &str) -> Result<(), WriteError> {
     for config in &written.node_configs {
         let mut text = std::fs::read_to_string(config).map_err(disk_error(config))?;
         // Writing to a string cannot fail.
@@ -106,12 +106,12 @@ fn write_publisher(written: &Written, lines: &str) -> Result<(), WriteError> {
 
 /// Writes an unsigned manifest with its files; the folder must be empty or not exist yet.
 pub fn write_draft(draft: &Draft, folder: &Path) -> Result<(), WriteError> {
-    make_empty(folder)?;
+    ensure_empty(folder)?;
     write_files(&draft.files, &draft.content.genesis(), folder)?;
     write_file(&folder.join("manifest.txt"), draft.content.text())
 }
 
-fn make_empty(folder: &Path) -> Result<(), WriteError> {
+fn ensure_empty(folder: &Path) -> Result<(), WriteError> {
     make_folder(folder)?;
     let mut entries = std::fs::read_dir(folder).map_err(disk_error(folder))?;
     match entries.next() {
@@ -123,11 +123,11 @@ fn make_empty(folder: &Path) -> Result<(), WriteError> {
 /// Writes the files that a manifest names, and the fingerprint that verifiers pin.
 fn write_files(files: &Files, genesis: &Hash, folder: &Path) -> Result<(), WriteError> {
     let fingerprint = Fingerprint::of(*genesis);
-    let pinned = format!("{fingerprint}\n{}\n", b64::encode_hash(genesis));
+    let fingerprint_text = format!("{fingerprint}\n{}\n", b64::encode_hash(genesis));
     for (name, text) in files.named() {
         write_file(&folder.join(name), text)?;
     }
-    write_file(&folder.join("fingerprint.txt"), pinned)
+    write_file(&folder.join("fingerprint.txt"), fingerprint_text)
 }
 
 fn write_people(made: &Made, folder: &Path) -> Result<(), WriteError> {
@@ -277,9 +277,9 @@ listen = "{operations}"
 }
 
 /// The environment variables with which a shell can use this cluster.
-fn environment(made: &Made, folder: &Path) -> String {
+fn env_file_text(made: &Made, folder: &Path) -> String {
     let folder = std::path::absolute(folder).unwrap_or_else(|_| folder.to_owned());
-    let path = |name: &str| quoted(&folder.join(name).display().to_string());
+    let path = |name: &str| shell_quote(&folder.join(name).display().to_string());
     let nodes: Vec<String> = made
         .plan
         .nodes
@@ -289,16 +289,16 @@ fn environment(made: &Made, folder: &Path) -> String {
     format!(
         "export TALLY_NODES={}\nexport TALLY_BUNDLE={}\nexport TALLY_FINGERPRINT={}\n\
          export TALLY_CA={}\nexport TALLY_OUTBOX={}\n",
-        quoted(&nodes.join(",")),
+        shell_quote(&nodes.join(",")),
         path("bundle"),
-        quoted(&made.fingerprint.to_string()),
+        shell_quote(&made.fingerprint.to_string()),
         path("ca.crt"),
         path("outbox"),
     )
 }
 
 /// Quotes a word for a POSIX shell.
-fn quoted(text: &str) -> String {
+fn shell_quote(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }
 

@@ -12,7 +12,7 @@ use super::no_figure::is_no_figure;
 pub(super) const COMPUTED_REASON: &str = "totals and computed figures are on no sheet";
 
 /// The words of the rows that official results have beside those of the candidates.
-const LINE_WORDS: &str = "ballots blank blanks cast in ins over overvotes registered spoiled total under \
+const BALLOT_WORDS: &str = "ballots blank blanks cast in ins over overvotes registered spoiled total under \
                           undervotes void voters votes write writein writeins";
 
 /// Why a figure has no cell.
@@ -49,12 +49,12 @@ impl<'a> CellFinder<'a> {
             layout.office_column,
             layout.district_column,
             layout.group_column,
-            layout.set_column,
+            layout.round_column,
         ];
         let texts = columns.map(|column| column.map_or("", |column| row.cell(column)));
         let cell = self.cache.entry((index, texts)).or_insert_with(|| {
             let [office, district, group, column] = texts;
-            let labels = Labels {
+            let labels = RowLabels {
                 layout,
                 office,
                 district,
@@ -68,7 +68,7 @@ impl<'a> CellFinder<'a> {
 }
 
 /// What a row says about its figures. A label is empty if the table has no such column.
-struct Labels<'a> {
+struct RowLabels<'a> {
     layout: &'a Layout<'a>,
     office: &'a str,
     district: &'a str,
@@ -76,30 +76,31 @@ struct Labels<'a> {
     column: &'a str,
 }
 
-impl Labels<'_> {
+impl RowLabels<'_> {
     /// If the row names a contest, all names are read within that contest.
     fn cell_at(&self, index: usize, heading: &Heading) -> Result<Cell, NoCell> {
         let layout = self.layout;
         let names_no_group = is_no_figure(self.group)
             || self.group.eq_ignore_ascii_case("total")
             || self.group.eq_ignore_ascii_case(self.office);
-        if names_no_group && let Some(cell) = self.line_cell(layout.headings, heading, self.office)
+        if names_no_group
+            && let Some(cell) = self.ballots_cell(layout.headings, heading, self.office)
         {
             return Ok(cell);
         }
         if layout.contest_column.is_none() {
-            return self.cell_of(layout.headings, heading);
+            return self.resolve_cell(layout.headings, heading);
         }
-        let headings = self.contest()?;
+        let headings = self.contest_headings()?;
         let name = layout.table.header().get(index);
         let heading = name.and_then(|name| headings.find(name)).ok_or_else(|| {
             let label = layout.label(index);
             NoCell::new(format!("`{label}` does not belong to the row's contest"))
         })?;
-        self.cell_of(headings, heading)
+        self.resolve_cell(headings, heading)
     }
 
-    fn contest(&self) -> Result<&Headings, NoCell> {
+    fn contest_headings(&self) -> Result<&Headings, NoCell> {
         let (office, headings) = (self.office, self.layout.headings);
         if office.is_empty() {
             return Ok(headings);
@@ -116,7 +117,7 @@ impl Labels<'_> {
     }
 
     /// The cell of a row such as `Ballots Cast`, which has its figure in the candidates' column.
-    fn line_cell(&self, headings: &Headings, heading: &Heading, name: &str) -> Option<Cell> {
+    fn ballots_cell(&self, headings: &Headings, heading: &Heading, name: &str) -> Option<Cell> {
         let is_possible = self.layout.has_one_column
             && self.column.is_empty()
             && matches!(heading, Heading::Column(_) | Heading::Figure);
@@ -126,7 +127,7 @@ impl Labels<'_> {
         }
     }
 
-    fn cell_of(&self, headings: &Headings, heading: &Heading) -> Result<Cell, NoCell> {
+    fn resolve_cell(&self, headings: &Headings, heading: &Heading) -> Result<Cell, NoCell> {
         let group = match heading {
             Heading::Cell(cell) => return Ok(cell.clone()),
             Heading::Group(group) => Ok(group),
@@ -134,10 +135,10 @@ impl Labels<'_> {
             | Heading::Figure
             | Heading::GroupNames
             | Heading::ColumnNames
-            | Heading::ContestNames => self.group_of(headings),
+            | Heading::ContestNames => self.find_group(headings),
         };
         if group.is_err()
-            && let Some(cell) = self.line_cell(headings, heading, self.group)
+            && let Some(cell) = self.ballots_cell(headings, heading, self.group)
         {
             return Ok(cell);
         }
@@ -155,7 +156,7 @@ impl Labels<'_> {
         }
     }
 
-    fn group_of<'h>(&self, headings: &'h Headings) -> Result<&'h GroupId, NoCell> {
+    fn find_group<'h>(&self, headings: &'h Headings) -> Result<&'h GroupId, NoCell> {
         let name = self.group;
         headings.group(name).ok_or_else(|| {
             let is_blank = is_no_figure(name);
@@ -183,7 +184,7 @@ impl NoCell {
 /// blank or rejected ballots: with several seats they count marks.
 fn non_candidate_reason(name: &str) -> Option<String> {
     let words = text::words(name);
-    let is_known = |word: &String| LINE_WORDS.split(' ').any(|known| known == word.as_str());
+    let is_known = |word: &String| BALLOT_WORDS.split(' ').any(|known| known == word.as_str());
     if is_sum_label(&words, |_| false) {
         Some(COMPUTED_REASON.to_owned())
     } else if !words.is_empty() && words.iter().all(is_known) {

@@ -42,16 +42,16 @@ pub struct DifferingUnit<'a> {
 impl<'a> Comparison<'a> {
     /// Compares every stated cell of every published unit. Fails only if sums are too large.
     pub fn of(counts: &Counts, published: &'a PublishedSheets) -> Result<Self, TotalsError> {
-        let (mut sizes, mut differing) = (Vec::new(), Vec::new());
+        let (mut cell_counts, mut differing) = (Vec::new(), Vec::new());
         let (mut withheld, mut unreported) = (Vec::new(), Vec::new());
-        let stated = published
+        let stated_units = published
             .roster
             .units()
             .filter_map(|unit| Some((unit, counts.units.get(&unit.id)?)));
-        for (unit, cells) in stated {
+        for (unit, cells) in stated_units {
             match published.sheets.get(&unit.id) {
                 Some(sheet) => {
-                    sizes.push(cells.len());
+                    cell_counts.push(cells.len());
                     differing.extend(DifferingUnit::new(published, unit, sheet, cells)?);
                 }
                 None if published.withheld.contains(&unit.id) => withheld.push(unit),
@@ -59,21 +59,21 @@ impl<'a> Comparison<'a> {
             }
         }
         let rankings = rankings(published, &differing)?;
-        let last_seat = rankings.first().and_then(|it| last_seat(it.as_ref()?));
+        let last_seat_pair = rankings.first().and_then(|it| last_seat_pair(it.as_ref()?));
         differing.sort_by_cached_key(|it| {
-            let at_last_seat = last_seat.map(|pair| it.effect.size_between(pair));
+            let at_last_seat = last_seat_pair.map(|pair| it.effect.size_between(pair));
             Reverse((
                 at_last_seat,
                 it.effect.size.clone(),
-                it.cells.iter().map(distance).max(),
+                it.cells.iter().map(difference_size).max(),
             ))
         });
         let [lead, claimed_lead] = rankings
             .each_ref()
             .map(|it| Lead::from_ranking(it.as_ref()));
         Ok(Self {
-            units: sizes.len(),
-            cells: sizes.iter().sum(),
+            units: cell_counts.len(),
+            cells: cell_counts.iter().sum(),
             lead,
             claimed_lead,
             differing,
@@ -90,7 +90,7 @@ impl<'a> Comparison<'a> {
 }
 
 /// The two candidates on both sides of the last of several seats.
-fn last_seat(ranking: &Ranking) -> Option<&[Line]> {
+fn last_seat_pair(ranking: &Ranking) -> Option<&[Line]> {
     let seats = usize::from(ranking.method().seats());
     ranking
         .candidates()
@@ -105,12 +105,12 @@ fn rankings(
 ) -> Result<[Option<Ranking>; 2], TotalsError> {
     let claimed = differing.iter().map(|it| (&it.unit.id, &it.effect.sheet));
     let claimed: BTreeMap<_, _> = claimed.collect();
-    let mut sheets: Vec<_> = published.listed().collect();
-    let before = ranking(published, &sheets)?;
+    let mut sheets: Vec<_> = published.unit_sheets().collect();
+    let published_ranking = ranking(published, &sheets)?;
     for (unit, sheet) in &mut sheets {
         *sheet = claimed.get(&unit.id).unwrap_or(sheet);
     }
-    Ok([before, ranking(published, &sheets)?])
+    Ok([published_ranking, ranking(published, &sheets)?])
 }
 
 impl<'a> DifferingUnit<'a> {
@@ -118,9 +118,9 @@ impl<'a> DifferingUnit<'a> {
         published: &PublishedSheets,
         unit: &'a Unit,
         sheet: &Worksheet,
-        stated: &BTreeMap<Cell, u64>,
+        stated_cells: &BTreeMap<Cell, u64>,
     ) -> Result<Option<Self>, TotalsError> {
-        let differences = stated.iter().filter_map(|(cell, &other)| {
+        let differences = stated_cells.iter().filter_map(|(cell, &other)| {
             let head = *sheet.get(cell)?;
             (head != other).then(|| Difference {
                 cell: cell.clone(),
@@ -132,7 +132,7 @@ impl<'a> DifferingUnit<'a> {
         if cells.is_empty() {
             return Ok(None);
         }
-        let ranks = |cell: &Cell| {
+        let is_ranking_cell = |cell: &Cell| {
             published
                 .rules
                 .form()
@@ -140,7 +140,7 @@ impl<'a> DifferingUnit<'a> {
                 .columns()
                 .any(|it| it == cell.column)
         };
-        cells.sort_by_key(|it| Reverse((ranks(&it.cell), distance(it))));
+        cells.sort_by_key(|it| Reverse((is_ranking_cell(&it.cell), difference_size(it))));
         let claimed = sheet
             .clone()
             .with(cells.iter().map(|it| (it.cell.clone(), it.other)));
@@ -153,6 +153,6 @@ impl<'a> DifferingUnit<'a> {
     }
 }
 
-const fn distance(difference: &Difference) -> u64 {
+const fn difference_size(difference: &Difference) -> u64 {
     difference.head.abs_diff(difference.other)
 }

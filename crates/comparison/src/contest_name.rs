@@ -6,18 +6,18 @@ use std::ops::RangeInclusive;
 use super::names::split_remarks;
 
 /// Words that only introduce a number.
-const FILLERS: [&str; 3] = ["district", "dist", "distrito"];
+const DISTRICT_WORDS: [&str; 3] = ["district", "dist", "distrito"];
 
 /// The words between `vote for` and its number.
-const BEFORE_MARKS: [&str; 8] = ["up", "to", "no", "not", "more", "than", "at", "most"];
+const VOTE_FOR_FILLERS: [&str; 8] = ["up", "to", "no", "not", "more", "than", "at", "most"];
 
-const NUMBERS: &str = "one two three four five six seven eight nine ten";
+const NUMBER_WORDS: &str = "one two three four five six seven eight nine ten";
 
 /// The [`loose_key`] of a name, and that without its remarks in brackets. A number in brackets may be the district.
 pub(super) fn loose_keys(name: &str) -> [String; 2] {
-    let (plain, remarks) = split_remarks(name);
+    let (bare_name, remarks) = split_remarks(name);
     let has_number = remarks.contains(|character: char| character.is_ascii_digit());
-    [name, if has_number { name } else { plain.as_str() }].map(loose_key)
+    [name, if has_number { name } else { bare_name.as_str() }].map(loose_key)
 }
 
 /// The words of a name without spaces, and then its numbers.
@@ -28,9 +28,9 @@ pub(super) fn loose_key(name: &str) -> String {
     }
     let (mut key, mut numbers) = (String::new(), Vec::new());
     for word in &words {
-        match number(word) {
+        match plain_number(word) {
             Some(number) => numbers.push(number),
-            None if FILLERS.contains(&word.as_str()) => {}
+            None if DISTRICT_WORDS.contains(&word.as_str()) => {}
             None => key.push_str(word),
         }
     }
@@ -40,9 +40,9 @@ pub(super) fn loose_key(name: &str) -> String {
 /// The indexes of words such as `vote for up to two`.
 fn vote_for_range(words: &[String]) -> Option<RangeInclusive<usize>> {
     let start = words.windows(2).position(|it| it == ["vote", "for"])?;
-    let mut after = words.iter().map(String::as_str).enumerate().skip(start + 2);
-    let (end, word) = after.find(|(_, word)| !BEFORE_MARKS.contains(word))?;
-    let is_number = number(word).is_some() || NUMBERS.split(' ').any(|it| it == word);
+    let mut later_words = words.iter().map(String::as_str).enumerate().skip(start + 2);
+    let (end, word) = later_words.find(|(_, word)| !VOTE_FOR_FILLERS.contains(word))?;
+    let is_number = plain_number(word).is_some() || NUMBER_WORDS.split(' ').any(|it| it == word);
     is_number.then_some(start..=end)
 }
 
@@ -55,7 +55,7 @@ fn without_zero_decimals(name: &str) -> String {
 }
 
 /// `12` for `012` and `12th`, and `2a` for `02a`.
-fn number(word: &str) -> Option<&str> {
+fn plain_number(word: &str) -> Option<&str> {
     let letters = word.trim_start_matches(|character: char| character.is_ascii_digit());
     let number = match letters {
         "st" | "nd" | "rd" | "th" => word.strip_suffix(letters)?,

@@ -10,7 +10,7 @@ use spreadsheet::Row;
 use super::cells::{COMPUTED_REASON, CellFinder, NoCell};
 use super::layout::Layout;
 use super::no_figure::is_no_figure;
-use super::splits::part;
+use super::splits::split_value;
 use super::statements::{AddedRows, FigureResolver, Notes, Statement, lines};
 
 /// A campaign's figures.
@@ -32,7 +32,7 @@ pub struct LeftOut {
 }
 
 /// The index of a column of ways of voting, and the part that it names; `None` for the whole.
-type Mode = (usize, Option<Vec<String>>);
+type VotingMode = (usize, Option<Vec<String>>);
 
 struct Reader<'a> {
     layout: &'a Layout<'a>,
@@ -40,7 +40,7 @@ struct Reader<'a> {
     cells: CellFinder<'a>,
     units: BTreeMap<UnitId, BTreeMap<Cell, Vec<Statement<'a>>>>,
     /// The write-ins that may lack votes, because the unit has votes for an unknown name.
-    incomplete: BTreeSet<(UnitId, GroupId)>,
+    partial_write_ins: BTreeSet<(UnitId, GroupId)>,
     /// The rows and columns that name a cell, and have no figure that can be read.
     gaps: BTreeMap<(UnitId, Cell), Vec<(Row<'a>, usize)>>,
     notes: Notes,
@@ -61,7 +61,7 @@ impl Counts {
             roster,
             cells: CellFinder::new(layout),
             units: BTreeMap::new(),
-            incomplete: BTreeSet::new(),
+            partial_write_ins: BTreeSet::new(),
             gaps: BTreeMap::new(),
             notes: Notes::default(),
         };
@@ -87,26 +87,30 @@ impl Counts {
     }
 
     /// The figures of one contest of `rules`, as cells of that part. The room's numbers are compared once: with the first
-    /// contest of a unit that has figures, or else with the first on its sheet. `is_only` gives them to this contest.
+    /// contest of a unit that has figures, or else with the first on its sheet. `is_sole` gives them to this contest.
     #[must_use]
-    pub fn part(&self, rules: &Rules, roster: &Roster, part: &Rules, is_only: bool) -> Self {
-        let cell_pairs: Vec<(Cell, Cell)> =
-            part.cells().map(|it| (part.whole_cell(&it), it)).collect();
+    pub fn part(&self, rules: &Rules, roster: &Roster, contest: &Rules, is_sole: bool) -> Self {
+        let cell_pairs: Vec<(Cell, Cell)> = contest
+            .cells()
+            .map(|it| (contest.whole_cell(&it), it))
+            .collect();
         let units = self.units.iter().filter_map(|(id, cells)| {
-            let parts = rules.of_unit(roster.unit(id)?).parts();
-            parts.clone().find(|it| it.contest() == part.contest())?;
-            let has_figures = |part: &&Rules| {
-                let mut part_cells = part.cells().map(|cell| part.whole_cell(&cell));
+            let contests = rules.of_unit(roster.unit(id)?).parts();
+            contests
+                .clone()
+                .find(|it| it.contest() == contest.contest())?;
+            let has_figures = |contest: &&Rules| {
+                let mut part_cells = contest.cells().map(|cell| contest.whole_cell(&cell));
                 part_cells.any(|cell| cell.group.is_some() && cells.contains_key(&cell))
             };
             let is_first = || {
-                let first = parts.clone().find(has_figures);
-                let first = first.or_else(|| parts.clone().next());
-                first.is_some_and(|first| first.contest() == part.contest())
+                let first = contests.clone().find(has_figures);
+                let first = first.or_else(|| contests.clone().next());
+                first.is_some_and(|first| first.contest() == contest.contest())
             };
             let figures = cell_pairs.iter().filter_map(|(whole, cell)| {
                 let figure = *cells.get(whole)?;
-                (whole.group.is_some() || is_only || is_first()).then(|| (cell.clone(), figure))
+                (whole.group.is_some() || is_sole || is_first()).then(|| (cell.clone(), figure))
             });
             let figures: BTreeMap<Cell, u64> = figures.collect();
             Some((id.clone(), figures))
@@ -122,7 +126,7 @@ impl<'a> Reader<'a> {
     fn read_row(&mut self, unit: &UnitId, row: Row<'a>) {
         for &(index, heading) in &self.layout.figures {
             let cell = self.cells.find(row, index, heading);
-            let cell = cell.and_then(|cell| self.on_sheet(unit, cell));
+            let cell = cell.and_then(|cell| self.check_on_sheet(unit, cell));
             let (figure, is_empty) = (row.count_at(index), is_no_figure(row.cell(index)));
             if let (Ok(cell), Err(_)) = (&cell, &figure) {
                 self.gaps
@@ -140,7 +144,7 @@ impl<'a> Reader<'a> {
                 }
                 (Err(NoCell { why, write_ins }), figure) => {
                     if let (Some(group), Ok(1..) | Err(_)) = (write_ins, figure) {
-                        self.incomplete.insert((unit.clone(), group));
+                        self.partial_write_ins.insert((unit.clone(), group));
                     }
                     self.leave_out(row, why);
                 }
@@ -154,7 +158,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Refuses the cell of a contest that the unit does not have.
-    fn on_sheet(&self, unit: &UnitId, cell: Cell) -> Result<Cell, NoCell> {
+    fn check_on_sheet(&self, unit: &UnitId, cell: Cell) -> Result<Cell, NoCell> {
         let sheet = self
             .layout
             .headings
@@ -175,7 +179,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Whether a cell has a number of the room or of a contest, and not of a candidate.
-    fn is_shared(&self, cell: &Cell) -> bool {
+    fn is_room_figure(&self, cell: &Cell) -> bool {
         let whole = self.layout.headings.whole.as_ref();
         let is_of_contest = |row: &GroupId| whole.is_some_and(|rules| rules.group(row).is_none());
         cell.group.as_ref().is_none_or(is_of_contest)
@@ -183,20 +187,21 @@ impl<'a> Reader<'a> {
 
     /// The shared numbers that the table splits by way of voting. It may split the ballots and repeat the registered
     /// voters, and two parts may be equal by chance. So most units decide.
-    fn split_numbers(&self) -> BTreeSet<ColumnId> {
+    fn split_figures(&self) -> BTreeSet<ColumnId> {
         let mut balances: BTreeMap<ColumnId, i64> = BTreeMap::new();
         for (cell, statements) in self.units.values().flatten() {
-            let Some((first, others)) = statements.split_first() else {
+            let Some((first, later)) = statements.split_first() else {
                 continue;
             };
             let has_parts = |mode: &usize| {
-                let differs =
-                    |it: &Statement<'_>| part(it.row.cell(*mode)) != part(first.row.cell(*mode));
-                others.iter().any(differs)
+                let differs = |it: &Statement<'_>| {
+                    split_value(it.row.cell(*mode)) != split_value(first.row.cell(*mode))
+                };
+                later.iter().any(differs)
             };
-            if self.is_shared(cell) && self.layout.splits.modes.iter().any(has_parts) {
+            if self.is_room_figure(cell) && self.layout.splits.modes.iter().any(has_parts) {
                 let balance = balances.entry(cell.column).or_default();
-                if others.iter().any(|it| it.figure != first.figure) {
+                if later.iter().any(|it| it.figure != first.figure) {
                     *balance += 1;
                 } else if first.figure > 0 {
                     *balance -= 1;
@@ -208,43 +213,43 @@ impl<'a> Reader<'a> {
     }
 
     /// The ways of voting that at least half of the candidates' figures have, each with its column.
-    fn usual_modes(&self) -> BTreeSet<Mode> {
-        let mut counts: BTreeMap<Mode, usize> = BTreeMap::new();
-        let mut all = 0;
+    fn usual_modes(&self) -> BTreeSet<VotingMode> {
+        let mut counts: BTreeMap<VotingMode, usize> = BTreeMap::new();
+        let mut total = 0;
         for (_, statements) in self
             .units
             .values()
             .flatten()
-            .filter(|(cell, _)| !self.is_shared(cell))
+            .filter(|(cell, _)| !self.is_room_figure(cell))
         {
-            all += 1;
-            for mode in self.modes_of(statements) {
+            total += 1;
+            for mode in self.modes_in(statements) {
                 *counts.entry(mode).or_default() += 1;
             }
         }
-        counts.retain(|(_, name), count| name.is_some() && *count * 2 >= all);
+        counts.retain(|(_, name), count| name.is_some() && *count * 2 >= total);
         counts.into_keys().collect()
     }
 
-    fn modes_of(&self, statements: &[Statement<'_>]) -> BTreeSet<Mode> {
+    fn modes_in(&self, statements: &[Statement<'_>]) -> BTreeSet<VotingMode> {
         let columns = self.layout.splits.modes.iter();
         let modes = columns.flat_map(|&column| {
             statements
                 .iter()
-                .map(move |it| (column, part(it.row.cell(column))))
+                .map(move |it| (column, split_value(it.row.cell(column))))
         });
         modes.collect()
     }
 
     /// Leaves out the figures that have no total and lack a usual part, because their sum would be too small.
     fn drop_partial_figures(&mut self) {
-        let usual = self.usual_modes();
+        let usual_modes = self.usual_modes();
         let mut units = std::mem::take(&mut self.units);
         for cells in units.values_mut() {
             cells.retain(|cell, statements| {
-                let present = self.modes_of(statements);
-                let mut missing = usual.difference(&present).filter(|(column, _)| !present.contains(&(*column, None)));
-                let Some((_, Some(name))) = missing.next().filter(|_| !self.is_shared(cell)) else {
+                let present_modes = self.modes_in(statements);
+                let mut missing_modes = usual_modes.difference(&present_modes).filter(|(column, _)| !present_modes.contains(&(*column, None)));
+                let Some((_, Some(name))) = missing_modes.next().filter(|_| !self.is_room_figure(cell)) else {
                     return true;
                 };
                 let why = format!(
@@ -264,10 +269,10 @@ impl<'a> Reader<'a> {
         &self,
         (row, index): (Row<'_>, usize),
         statements: &[Statement<'_>],
-        is_shared: bool,
+        is_room_figure: bool,
     ) -> bool {
         let splits = &self.layout.splits;
-        let columns = if is_shared {
+        let columns = if is_room_figure {
             splits.modes.clone()
         } else {
             splits.columns()
@@ -275,11 +280,11 @@ impl<'a> Reader<'a> {
         let parts = |row: Row<'_>| {
             columns
                 .iter()
-                .map(|it| part(row.cell(*it)))
+                .map(|it| split_value(row.cell(*it)))
                 .collect::<Vec<_>>()
         };
         let (own_parts, text) = (parts(row), row.cell(index));
-        let covers = |it: &Statement<'_>| {
+        let covers_gap = |it: &Statement<'_>| {
             let other = parts(it.row);
             if other != own_parts {
                 return other
@@ -291,14 +296,14 @@ impl<'a> Reader<'a> {
                 .unclear
                 .iter()
                 .chain(&self.layout.group_column)
-                .filter(|_| !is_shared);
+                .filter(|_| !is_room_figure);
             is_no_figure(text)
                 && (text.is_empty() || it.index == index)
                 && labels.all(|column| it.row.cell(*column) == row.cell(*column))
         };
         let is_total = own_parts.iter().all(Option::is_none)
             && statements.iter().all(|it| parts(it.row) != own_parts);
-        !is_total && !statements.iter().any(covers)
+        !is_total && !statements.iter().any(covers_gap)
     }
 
     /// The one figure of each of a unit's cells.
@@ -306,26 +311,26 @@ impl<'a> Reader<'a> {
         &mut self,
         unit: &UnitId,
         cells: BTreeMap<Cell, Vec<Statement<'a>>>,
-        split_numbers: &BTreeSet<ColumnId>,
+        split_figures: &BTreeSet<ColumnId>,
     ) -> BTreeMap<Cell, u64> {
         let layout = self.layout;
-        let (splitting, mut figures) = (layout.splits.columns(), BTreeMap::new());
+        let (split_columns, mut figures) = (layout.splits.columns(), BTreeMap::new());
         for (cell, statements) in cells {
             let write_ins = cell.group.clone().map(|group| (unit.clone(), group));
-            if write_ins.is_some_and(|it| self.incomplete.contains(&it)) {
+            if write_ins.is_some_and(|it| self.partial_write_ins.contains(&it)) {
                 let why = "the sheet's write-ins may include the votes for names that are not known; correct those \
                            names, or add their votes here";
                 self.notes.leave_out(lines(&statements), why.to_owned());
                 continue;
             }
-            let is_shared = self.is_shared(&cell);
+            let is_room_figure = self.is_room_figure(&cell);
             let gaps = self
                 .gaps
                 .remove(&(unit.clone(), cell.clone()))
                 .unwrap_or_default();
             if let Some((row, _)) = gaps
                 .into_iter()
-                .find(|gap| self.is_missing_part(*gap, &statements, is_shared))
+                .find(|gap| self.is_missing_part(*gap, &statements, is_room_figure))
             {
                 let why = "a part of this figure is hidden or cannot be read, so the figure is not compared; write every \
                            part as a number, also 0";
@@ -334,15 +339,15 @@ impl<'a> Reader<'a> {
                 continue;
             }
             // A party beside a shared number is that of the row's candidate, or has its own primary.
-            let columns: &[usize] = match (is_shared, split_numbers.contains(&cell.column)) {
-                (false, _) => &splitting,
+            let columns: &[usize] = match (is_room_figure, split_figures.contains(&cell.column)) {
+                (false, _) => &split_columns,
                 (true, true) => &layout.splits.modes,
                 (true, false) => &[],
             };
             let resolver = FigureResolver {
                 layout,
                 unit,
-                may_repeat: is_shared && layout.has_several_rows_for_unit(),
+                may_repeat: is_room_figure && layout.has_several_rows_for_unit(),
                 notes: &mut self.notes,
             };
             if let Some(figure) = resolver.figure(&statements, columns) {
@@ -354,10 +359,10 @@ impl<'a> Reader<'a> {
 
     fn finish(mut self) -> (Counts, Vec<AddedRows>) {
         self.drop_partial_figures();
-        let split_numbers = self.split_numbers();
+        let split_figures = self.split_figures();
         let mut units = BTreeMap::new();
         for (unit, cells) in std::mem::take(&mut self.units) {
-            let figures = self.resolve_figures(&unit, cells, &split_numbers);
+            let figures = self.resolve_figures(&unit, cells, &split_figures);
             if !figures.is_empty() {
                 units.insert(unit, figures);
             }

@@ -65,7 +65,7 @@ impl Effect {
         current: &Worksheet,
         claimed: Worksheet,
     ) -> Result<Self, TotalsError> {
-        let (sheet, undecided) = with_award(&published.rules, unit, current, claimed);
+        let (sheet, undecided) = apply_award(&published.rules, unit, current, claimed);
         let (before, after) = (
             affected_totals(published, unit, current)?,
             affected_totals(published, unit, &sheet)?,
@@ -99,16 +99,16 @@ impl Effect {
 /// The claimed sheet with the delegates that would count, and the number of undecided ones. A campaign often states only
 /// its own delegates: if the rules confirm them, the others follow the rules. If it states no other delegates, the rules
 /// apply only if its figures change what they give: a chair's wrong award is no effect of the campaign's figures.
-fn with_award(
+fn apply_award(
     rules: &Rules,
     unit: &Unit,
     current: &Worksheet,
     claimed: Worksheet,
 ) -> (Worksheet, u64) {
-    let delegates = rules
+    let award_column = rules
         .award()
         .and_then(|_| rules.form().result().columns().next());
-    let Some(column) = delegates else {
+    let Some(column) = award_column else {
         return (claimed, 0);
     };
     let award = |sheet: &Worksheet| {
@@ -119,19 +119,19 @@ fn with_award(
             .map(|it| (Cell::of(column, &it.id), award.by.get(&it.id).get()));
         (cells.collect::<Vec<_>>(), award.undecided.get())
     };
-    let by_rules = award(&claimed);
-    let stated = claimed.column(column).iter();
-    let stated: Vec<_> = stated
+    let rule_award = award(&claimed);
+    let stated_cells = claimed.column(column).iter();
+    let stated_cells: Vec<_> = stated_cells
         .filter(|it| !current.column(column).contains(it))
         .collect();
-    let follows_rules = if stated.is_empty() {
-        by_rules != award(current)
+    let follows_rules = if stated_cells.is_empty() {
+        rule_award != award(current)
     } else {
-        stated.iter().all(|it| by_rules.0.contains(it))
+        stated_cells.iter().all(|it| rule_award.0.contains(it))
             && claimed.total(rules.form().result()) != current.total(rules.form().result())
     };
     if follows_rules {
-        (claimed.with(by_rules.0), by_rules.1)
+        (claimed.with(rule_award.0), rule_award.1)
     } else {
         (claimed, 0)
     }
@@ -153,10 +153,10 @@ fn affected_totals(
             rules,
         )),
         Kind::Satellite { .. } => {
-            let others = published
-                .listed()
+            let pool_sites = published
+                .unit_sheets()
                 .filter(|(other, _)| other.kind == unit.kind && other.id != unit.id);
-            let rows = totals(published, others.chain([(unit, sheet)]))?
+            let rows = totals(published, pool_sites.chain([(unit, sheet)]))?
                 .1
                 .into_iter();
             Ok(rows.filter_map(|row| Some((row.group?, row.sde))).collect())
@@ -192,29 +192,29 @@ pub(super) fn ranking(
 ) -> Result<Option<Ranking>, TotalsError> {
     let PublishedSheets { rules, roster, .. } = published;
     let (sums, rows) = totals(published, sheets.iter().copied())?;
-    let impossible = sheets.iter().filter(|(unit, sheet)| {
+    let impossible_sheets = sheets.iter().filter(|(unit, sheet)| {
         let findings = || caucus::findings(unit, rules, sheet).into_iter();
         published.under_review.contains(&unit.id) && findings().any(|it| it.code.is_impossible())
     });
-    let worth =
-        impossible.map(|(unit, it)| (*unit, caucus::unit_sdes(unit, it, &sums, roster, rules), it));
-    let worth: Vec<_> = worth.collect();
+    let unit_sdes = impossible_sheets
+        .map(|(unit, it)| (*unit, caucus::unit_sdes(unit, it, &sums, roster, rules), it));
+    let unit_sdes: Vec<_> = unit_sdes.collect();
     let ranking = Ranking::of(rules, &rows, &published.withdrawn);
     Ok(ranking.map(|it| {
         it.doubting_sheets(
             rules,
-            worth
+            unit_sdes
                 .iter()
-                .map(|(unit, worth, sheet)| (*unit, worth, **sheet)),
+                .map(|(unit, unit_sdes, sheet)| (*unit, unit_sdes, **sheet)),
         )
     }))
 }
 
 impl Lead {
     pub(super) fn from_ranking(ranking: Option<&Ranking>) -> Self {
-        let (first, margin) = ranking.map(Ranking::first).unwrap_or_default();
+        let (top_lines, margin) = ranking.map(Ranking::first).unwrap_or_default();
         Self {
-            leaders: first.iter().map(|line| line.group.clone()).collect(),
+            leaders: top_lines.iter().map(|line| line.group.clone()).collect(),
             margin,
         }
     }

@@ -34,10 +34,10 @@ pub(super) enum Heading {
 
 impl Heading {
     /// The same heading of one contest, with the ids of reports.
-    fn with_whole_ids(self, part: &Rules) -> Self {
+    fn with_report_ids(self, rules: &Rules) -> Self {
         match self {
-            Self::Cell(cell) => Self::Cell(part.whole_cell(&cell)),
-            Self::Group(group) => Self::Group(part.whole_group(&group)),
+            Self::Cell(cell) => Self::Cell(rules.whole_cell(&cell)),
+            Self::Group(group) => Self::Group(rules.whole_group(&group)),
             Self::Column(_)
             | Self::Figure
             | Self::GroupNames
@@ -47,7 +47,7 @@ impl Heading {
     }
 
     /// Whether it belongs to one candidate or contest.
-    const fn has_row(&self) -> bool {
+    const fn names_row(&self) -> bool {
         matches!(
             self,
             Self::Group(_) | Self::Cell(Cell { group: Some(_), .. })
@@ -68,7 +68,7 @@ pub struct Headings {
 #[derive(Debug, Clone)]
 struct Candidate {
     /// Its id in reports, and within its contest.
-    whole_id: GroupId,
+    report_id: GroupId,
     id: GroupId,
     name: Name,
 }
@@ -126,8 +126,8 @@ impl Headings {
         Self::preferring(rules, None)
     }
 
-    /// As [`Self::of`]. A name that several contests have, such as `Yes`, means that of the `usual` contest.
-    pub fn preferring(rules: &Rules, usual: Option<ContestId>) -> Self {
+    /// As [`Self::of`]. A name that several contests have, such as `Yes`, means that of the `default_contest` contest.
+    pub fn preferring(rules: &Rules, default_contest: Option<ContestId>) -> Self {
         if !rules.has_contests() {
             return Self::for_single_count(rules);
         }
@@ -136,12 +136,12 @@ impl Headings {
         for (part, contest) in rules.parts().filter_map(|it| Some((it, it.contest()?))) {
             let keys = [key(contest.id.as_str()), key(&contest.name)];
             let contest_headings = Self::for_contest(part, &keys);
-            if usual == Some(contest.id) {
+            if default_contest == Some(contest.id) {
                 headings.names.clone_from(&contest_headings.names);
             }
             // Other contests may have the same short ids.
             let candidates = contest_headings.candidates.iter().map(|it| Candidate {
-                id: it.whole_id.clone(),
+                id: it.report_id.clone(),
                 ..it.clone()
             });
             headings.candidates.extend(candidates);
@@ -165,17 +165,17 @@ impl Headings {
     }
 
     /// The names of one contest: alone, and behind each of the contest's `keys`.
-    fn for_contest(part: &Rules, keys: &[String; 2]) -> Self {
-        let mut headings = Self::for_single_count(part);
+    fn for_contest(rules: &Rules, keys: &[String; 2]) -> Self {
+        let mut headings = Self::for_single_count(rules);
         for meaning in headings.names.values_mut() {
-            *meaning = meaning.take().map(|heading| heading.with_whole_ids(part));
+            *meaning = meaning.take().map(|heading| heading.with_report_ids(rules));
         }
         for candidate in &mut headings.candidates {
-            candidate.whole_id = part.whole_group(&candidate.id);
+            candidate.report_id = rules.whole_group(&candidate.id);
         }
         let names = headings.names.clone().into_iter();
         let names =
-            names.filter_map(|(name, meaning)| Some((name, meaning.filter(Heading::has_row)?)));
+            names.filter_map(|(name, meaning)| Some((name, meaning.filter(Heading::names_row)?)));
         headings.add(names.flat_map(|(name, heading)| {
             keys.iter()
                 .map(move |key| (format!("{key}{name}"), heading.clone()))
@@ -201,11 +201,12 @@ impl Headings {
         }));
         let groups = || rules.groups().iter();
         headings.add(groups().flat_map(|group| group_headings(rules, group, &key(&group.name))));
-        let short: Vec<(&Group, Vec<String>)> = groups().map(|it| (it, short_keys(it))).collect();
+        let short_names: Vec<(&Group, Vec<String>)> =
+            groups().map(|it| (it, short_keys(it))).collect();
         // The id `ruiz` must not take the last name of another Ruiz.
         let is_shared = |group: &Group, id: &String| {
-            let mut others = short.iter().filter(|(other, _)| other.id != group.id);
-            others.any(|(_, keys)| keys.contains(id))
+            let mut other_groups = short_names.iter().filter(|(other, _)| other.id != group.id);
+            other_groups.any(|(_, keys)| keys.contains(id))
         };
         let ids = groups().map(|group| (group, key(group.id.as_str())));
         let ids = ids.filter(|(group, id)| !is_shared(group, id));
@@ -219,12 +220,12 @@ impl Headings {
                         .map(move |name| (key(name), heading.clone()))
                 }),
         );
-        headings.add(short.iter().flat_map(|(group, keys)| {
+        headings.add(short_names.iter().flat_map(|(group, keys)| {
             keys.iter()
                 .flat_map(move |key| group_headings(rules, group, key))
         }));
         let candidates = groups().map(|group| Candidate {
-            whole_id: group.id.clone(),
+            report_id: group.id.clone(),
             id: group.id.clone(),
             name: Name::parse(&group.name),
         });
@@ -238,13 +239,13 @@ impl Headings {
     }
 
     fn add_meanings(&mut self, names: impl Iterator<Item = (String, Option<Heading>)>) {
-        let mut added = BTreeMap::new();
+        let mut new_names = BTreeMap::new();
         for (key, meaning) in names.filter(|(key, _)| !key.is_empty()) {
-            let known = added.entry(key).or_insert_with(|| meaning.clone());
+            let known = new_names.entry(key).or_insert_with(|| meaning.clone());
             known.take_if(|known| Some(&*known) != meaning.as_ref());
         }
-        added.append(&mut self.names);
-        self.names = added;
+        new_names.append(&mut self.names);
+        self.names = new_names;
     }
 
     pub(super) fn find(&self, name: &str) -> Option<&Heading> {
@@ -257,18 +258,18 @@ impl Headings {
         if let Some(Some(Heading::Group(group))) = meaning {
             return Some(group);
         }
-        let (all, written) = (|| self.candidates.iter(), Name::parse(name));
-        let has_id = |it: &&Candidate| it.id.as_str() == name || it.whole_id.as_str() == name;
+        let (all, parsed_name) = (|| self.candidates.iter(), Name::parse(name));
+        let has_id = |it: &&Candidate| it.id.as_str() == name || it.report_id.as_str() == name;
         let is_shared = matches!(meaning, Some(None));
-        let candidate = single(all().filter(has_id))
-            .or_else(|| single(all().filter(|it| !is_shared && written.fits(&it.name))));
-        candidate.map(|it| &it.whole_id)
+        let candidate = only_item(all().filter(has_id))
+            .or_else(|| only_item(all().filter(|it| !is_shared && parsed_name.fits(&it.name))));
+        candidate.map(|it| &it.report_id)
     }
 
     /// The line for write-ins, if there is just one.
     pub(super) fn write_ins(&self) -> Option<&GroupId> {
         let lines = self.candidates.iter().filter(|it| it.id.is_write_ins());
-        single(lines).map(|it| &it.whole_id)
+        only_item(lines).map(|it| &it.report_id)
     }
 
     /// What a name means in the first contest that has it.
@@ -281,16 +282,16 @@ impl Headings {
     /// The headings within the one contest that has this id or name. The district may be the rest of its name.
     pub(super) fn for_named_contest(&self, office: &str, district: Option<&str>) -> Option<&Self> {
         let all = || self.contests.iter();
-        let loosely = |name: &str| {
+        let find_loosely = |name: &str| {
             let name = loose_key(name);
-            single(all().filter(|it| it.loose_keys.first() == Some(&name)))
-                .or_else(|| single(all().filter(|it| it.loose_keys.contains(&name))))
+            only_item(all().filter(|it| it.loose_keys.first() == Some(&name)))
+                .or_else(|| only_item(all().filter(|it| it.loose_keys.contains(&name))))
         };
-        let exact = key(office);
+        let exact_key = key(office);
         district
-            .and_then(|district| loosely(&format!("{office} {district}")))
-            .or_else(|| single(all().filter(|it| it.keys.contains(&exact))))
-            .or_else(|| loosely(office))
+            .and_then(|district| find_loosely(&format!("{office} {district}")))
+            .or_else(|| only_item(all().filter(|it| it.keys.contains(&exact_key))))
+            .or_else(|| find_loosely(office))
             .map(|it| &it.headings)
     }
 
@@ -305,14 +306,14 @@ impl Headings {
             Some(_) => Some(Likeness::Exact),
             None => Columns::likeness(PLACE_KINDS, cell, choices),
         })?;
-        if self.names_figures(&table) {
+        if self.has_figure_headings(&table) {
             return Ok(table);
         }
         let upper_rows: [fn(&Heading) -> bool; 2] = [
             |heading| matches!(heading, Heading::Group(_)),
             |heading| matches!(heading, Heading::Column(_)),
         ];
-        let joined = upper_rows.into_iter().filter_map(|is_upper| {
+        let two_row_tables = upper_rows.into_iter().filter_map(|is_upper| {
             let likeness = |cell: &str| {
                 self.find(cell)
                     .is_some_and(is_upper)
@@ -320,12 +321,14 @@ impl Headings {
             };
             Table::read_any(file, sheet, likeness).ok()
         });
-        let mut joined = joined.map(Table::with_two_header_rows);
-        Ok(joined.find(|it| self.names_figures(it)).unwrap_or(table))
+        let mut two_row_tables = two_row_tables.map(Table::with_two_header_rows);
+        Ok(two_row_tables
+            .find(|it| self.has_figure_headings(it))
+            .unwrap_or(table))
     }
 
     /// Whether the header tells both the candidates and the columns apart.
-    fn names_figures(&self, table: &Table) -> bool {
+    fn has_figure_headings(&self, table: &Table) -> bool {
         table
             .header()
             .iter()
@@ -347,7 +350,7 @@ pub(super) fn is_contest_heading(name: &str) -> bool {
     CONTEST_NAMES.into_iter().any(|it| key(it) == key(name))
 }
 
-fn single<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
+fn only_item<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
     all.next().filter(|_| all.next().is_none())
 }
 
@@ -363,9 +366,9 @@ pub fn cell_name(rules: &Rules, cell: &Cell) -> String {
 fn group_headings(rules: &Rules, group: &Group, name: &str) -> Vec<(String, Heading)> {
     let mut names = vec![(name.to_owned(), Heading::Group(group.id.clone()))];
     for column in rules.form().columns() {
-        let both =
+        let combined =
             column_keys(column).flat_map(|key| [format!("{name}{key}"), format!("{key}{name}")]);
-        names.extend(both.map(|key| (key, Heading::Cell(Cell::of(column.id, &group.id)))));
+        names.extend(combined.map(|key| (key, Heading::Cell(Cell::of(column.id, &group.id)))));
     }
     names
 }
@@ -396,11 +399,11 @@ fn short_keys(group: &Group) -> Vec<String> {
 /// A name without case, accents, punctuation and words that tell nothing apart. `Biden %` stays different from `Biden`.
 fn key(name: &str) -> String {
     let words = text::words(&name.replace('%', " percent "));
-    let is_alone = words.len() == 1;
+    let is_one_word = words.len() == 1;
     let has_number = words.iter().any(|word| word == "1" || word == "2");
     let normalized = words.iter().map(|word| match word.as_str() {
         "1st" => "first",
-        "alignment" | "align" | "alineacion" | "round" if is_alone || has_number => "round",
+        "alignment" | "align" | "alineacion" | "round" if is_one_word || has_number => "round",
         "alignment" | "align" | "alineacion" | "round" | "withdrawn" => "",
         word => word,
     });

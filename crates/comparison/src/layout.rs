@@ -10,7 +10,7 @@ use super::headings::{Heading, Headings, PLACE_KINDS, cell_name, is_contest_head
 use super::splits::{Splits, is_split_heading};
 
 /// Tally's own tables: headings that only they have, and the columns that name a precinct.
-const EXPORTS: [([&str; 2], [&str; 3]); 3] = [
+const EXPORT_LAYOUTS: [([&str; 2], [&str; 3]); 3] = [
     (["log_size", "place"], ["id=place", "county=", "name="]),
     (["log_size", "unit"], ["id=unit", "county=", "name="]),
     (
@@ -40,7 +40,7 @@ pub struct Layout<'a> {
     /// The columns with figures, each with its index.
     pub(super) figures: Vec<(usize, &'a Heading)>,
     pub(super) group_column: Option<usize>,
-    pub(super) set_column: Option<usize>,
+    pub(super) round_column: Option<usize>,
     pub(super) contest_column: Option<usize>,
     /// The same column, which a table may also have if the election has no contests.
     pub(super) office_column: Option<usize>,
@@ -63,20 +63,22 @@ impl<'a> Layout<'a> {
         rules: &Rules,
         choices: &Choices,
     ) -> Result<Self, String> {
-        let has = |name: &&str| table.header().iter().any(|heading| heading == name);
-        let export = EXPORTS.iter().find(|(marks, _)| marks.iter().all(has));
+        let has_heading = |name: &&str| table.header().iter().any(|heading| heading == name);
+        let export = EXPORT_LAYOUTS
+            .iter()
+            .find(|(own_headings, _)| own_headings.iter().all(has_heading));
         let known = export.iter().flat_map(|(_, defaults)| defaults);
         let known = known.filter_map(|choice| Choice::among(PLACE_KINDS, choice).ok());
         let chosen: Vec<Choice> = known.chain(choices.places.iter().cloned()).collect();
-        let precinct_columns = place_columns(table, headings, &chosen)?;
+        let precinct_columns = guess_places(table, headings, &chosen)?;
         if precinct_columns.place(precinct_columns.key()).is_none() {
             return Err("no column names the precincts; give `--column name=HEADER` or `--column id=HEADER`".to_owned());
         }
         let named = known_columns(table, headings, &precinct_columns);
-        let index_of = |wanted: Heading| {
+        let index_of = |heading_kind: Heading| {
             named
                 .iter()
-                .find(|(_, it)| **it == wanted)
+                .find(|(_, it)| **it == heading_kind)
                 .map(|(index, _)| *index)
         };
         let mut layout = Self {
@@ -85,7 +87,7 @@ impl<'a> Layout<'a> {
             precinct_columns,
             figures: Vec::new(),
             group_column: index_of(Heading::GroupNames),
-            set_column: index_of(Heading::ColumnNames),
+            round_column: index_of(Heading::ColumnNames),
             contest_column: index_of(Heading::ContestNames),
             office_column: None,
             district_column: None,
@@ -98,9 +100,9 @@ impl<'a> Layout<'a> {
         layout.figures = named
             .iter()
             .copied()
-            .filter(|(_, it)| layout.completes(it))
+            .filter(|(_, it)| layout.can_name_cell(it))
             .collect();
-        layout.check(rules, &named)?;
+        layout.check_figures(rules, &named)?;
         layout.find_other_columns();
         Ok(layout)
     }
@@ -128,7 +130,7 @@ impl<'a> Layout<'a> {
     fn other_columns(&self) -> Vec<usize> {
         let names = [
             self.group_column,
-            self.set_column,
+            self.round_column,
             self.contest_column,
             self.district_column,
         ];
@@ -147,14 +149,14 @@ impl<'a> Layout<'a> {
     pub(super) fn has_several_rows_for_unit(&self) -> bool {
         let names = self
             .group_column
-            .or(self.set_column)
+            .or(self.round_column)
             .or(self.contest_column);
         names.is_some() || !self.splits.modes.is_empty()
     }
 
     /// Whether rows supply what this heading lacks to name a cell.
-    fn completes(&self, heading: &Heading) -> bool {
-        let has_column = self.set_column.is_some() || self.default_column.is_some();
+    fn can_name_cell(&self, heading: &Heading) -> bool {
+        let has_column = self.round_column.is_some() || self.default_column.is_some();
         match heading {
             Heading::Cell(_) => true,
             Heading::Group(_) => has_column,
@@ -164,13 +166,13 @@ impl<'a> Layout<'a> {
         }
     }
 
-    fn check(&self, rules: &Rules, named: &[(usize, &Heading)]) -> Result<(), String> {
+    fn check_figures(&self, rules: &Rules, named: &[(usize, &Heading)]) -> Result<(), String> {
         let lacks_column = |heading: &Heading| {
             let has_group = matches!(
                 (heading, self.group_column),
                 (Heading::Group(_), _) | (Heading::Figure, Some(_))
             );
-            has_group && !self.completes(heading)
+            has_group && !self.can_name_cell(heading)
         };
         let has_only_room = self
             .figures
@@ -216,8 +218,8 @@ impl<'a> Layout<'a> {
 
     /// The names of the columns that have values and no known meaning.
     pub fn unread_columns(&self) -> Vec<String> {
-        let unread = self.other_columns().into_iter();
-        unread.map(|index| self.label(index)).collect()
+        let unread_indexes = self.other_columns().into_iter();
+        unread_indexes.map(|index| self.label(index)).collect()
     }
 }
 
@@ -257,8 +259,8 @@ fn labels(table: &Table) -> Vec<String> {
 }
 
 /// Guesses the columns that name a precinct. A candidate's column is none of them, even if she is called `Ward` or `No`.
-fn place_columns(table: &Table, headings: &Headings, chosen: &[Choice]) -> Result<Columns, String> {
-    let guessed = Columns::among(PLACE_KINDS, table, chosen)?;
+fn guess_places(table: &Table, headings: &Headings, chosen: &[Choice]) -> Result<Columns, String> {
+    let guess = Columns::among(PLACE_KINDS, table, chosen)?;
     let has_figures = |index: &usize| {
         table.header().get(*index).is_some_and(|name| {
             headings
@@ -268,20 +270,19 @@ fn place_columns(table: &Table, headings: &Headings, chosen: &[Choice]) -> Resul
         })
     };
     // In a table that is sorted by way of voting, that column has blocks as counties do.
-    let county = guessed.place(ColumnKind::County);
+    let county = guess.place(ColumnKind::County);
     let county = county.and_then(|index| table.header().get(index));
     let has_parts = county.is_some_and(|name| is_split_heading(name));
-    let misread = PLACE_KINDS.iter().filter(|kind| {
-        guessed.places(**kind).iter().any(has_figures)
-            || (has_parts && **kind == ColumnKind::County)
+    let misread_kinds = PLACE_KINDS.iter().filter(|kind| {
+        guess.places(**kind).iter().any(has_figures) || (has_parts && **kind == ColumnKind::County)
     });
-    let declined: Vec<Choice> = misread
+    let opt_outs: Vec<Choice> = misread_kinds
         .filter_map(|kind| Choice::among(PLACE_KINDS, &format!("{kind}=")).ok())
         .collect();
-    if declined.is_empty() {
-        return Ok(guessed);
+    if opt_outs.is_empty() {
+        return Ok(guess);
     }
-    Columns::among(PLACE_KINDS, table, &[&declined, chosen].concat())
+    Columns::among(PLACE_KINDS, table, &[&opt_outs, chosen].concat())
 }
 
 fn default_column(

@@ -40,7 +40,7 @@ pub struct Listing<'a> {
 pub struct PartListing<'a> {
     published: &'a PublishedSheets,
     comparison: &'a Comparison<'a>,
-    listed: &'a [DifferingUnit<'a>],
+    listed_units: &'a [DifferingUnit<'a>],
 }
 
 /// The facts of a single comparison stand at the top level. Those of contests are also in `contests`.
@@ -76,14 +76,14 @@ impl<'a> Listing<'a> {
         let mut units: Vec<(&Unit, Vec<Difference>)> = Vec::new();
         let mut indexes: BTreeMap<&UnitId, usize> = BTreeMap::new();
         for part in &self.parts {
-            for DifferingUnit { unit, cells, .. } in part.listed {
+            for DifferingUnit { unit, cells, .. } in part.listed_units {
                 let cells = cells.iter().map(|it| Difference {
                     cell: part.rules().whole_cell(&it.cell),
                     ..*it
                 });
                 let index = *indexes.entry(&unit.id).or_insert(units.len());
                 match units.get_mut(index) {
-                    Some((_, known)) => known.extend(cells),
+                    Some((_, unit_cells)) => unit_cells.extend(cells),
                     None => units.push((unit, cells.collect())),
                 }
             }
@@ -93,7 +93,7 @@ impl<'a> Listing<'a> {
 
     /// The text, and how to dispute the differences.
     pub fn text_with_next_step(&self) -> String {
-        if self.parts.iter().all(|it| it.listed.is_empty()) {
+        if self.parts.iter().all(|it| it.listed_units.is_empty()) {
             return self.text();
         }
         format!(
@@ -105,10 +105,10 @@ impl<'a> Listing<'a> {
     /// The summary is last, where it stays on the screen.
     pub fn text(&self) -> String {
         let units = self.parts.iter();
-        let units = units.flat_map(|part| part.listed.iter().map(|it| part.unit_lines(it)));
+        let units = units.flat_map(|part| part.listed_units.iter().map(|it| part.unit_lines(it)));
         let key_columns = self.layout.place_columns().join("`, `");
         let parts = units
-            .chain([self.additions(), self.omissions()])
+            .chain([self.added_lines(), self.omitted_lines()])
             .chain(self.parts.iter().map(|part| part.summary(&key_columns)))
             .filter(|lines| !lines.is_empty());
         parts
@@ -117,7 +117,7 @@ impl<'a> Listing<'a> {
             .join("\n\n")
     }
 
-    fn additions(&self) -> Vec<String> {
+    fn added_lines(&self) -> Vec<String> {
         let mut lines = Vec::from_iter(self.added.first().map(|_| "Added up:".to_owned()));
         for added in self.added {
             let (parts, column) = (line_numbers(&added.lines), &added.column);
@@ -130,7 +130,7 @@ impl<'a> Listing<'a> {
         lines
     }
 
-    fn omissions(&self) -> Vec<String> {
+    fn omitted_lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for (state, units) in [
             ("not published", self.units(|it| &it.withheld)),
@@ -155,7 +155,7 @@ impl<'a> Listing<'a> {
                 columns.join("`, `")
             ));
         }
-        lines.extend(left_out(self.left_out));
+        lines.extend(left_out_lines(self.left_out));
         let heading = lines.first().map(|_| "Not compared:".to_owned());
         heading
             .into_iter()
@@ -182,7 +182,7 @@ impl<'a> PartListing<'a> {
         Self {
             published,
             comparison,
-            listed: top.unwrap_or(&comparison.differing),
+            listed_units: top.unwrap_or(&comparison.differing),
         }
     }
 
@@ -198,14 +198,14 @@ impl<'a> PartListing<'a> {
         let ids = |units: &[&Unit]| units.iter().map(|it| it.id.as_str()).collect::<Value>();
         let lead = |lead: &Lead| {
             let leaders: Vec<&str> = lead.leaders.iter().map(GroupId::as_str).collect();
-            json!({ "leaders": leaders, "margin": self.amount(&lead.margin) })
+            json!({ "leaders": leaders, "margin": self.amount_text(&lead.margin) })
         };
-        let differences = self.listed.iter().map(|it| self.unit_json(it));
+        let differences = self.listed_units.iter().map(|it| self.unit_json(it));
         contest.chain([
             ("units_compared", json!(comparison.units)),
             ("cells_compared", json!(comparison.cells)),
             ("units_differing", json!(comparison.differing.len())),
-            ("measure", json!(self.measure())),
+            ("measure", json!(self.measure_name())),
             ("lead", lead(&comparison.lead)),
             ("claimed_lead", lead(&comparison.claimed_lead)),
             ("differences", differences.collect()),
@@ -223,12 +223,12 @@ impl<'a> PartListing<'a> {
         let shifts = effect
             .shifts
             .iter()
-            .map(|(group, shift)| (group.as_str(), self.shift(shift)));
+            .map(|(group, shift)| (group.as_str(), self.shift_text(shift)));
         json!({
             "unit": unit.id.as_str(),
             "name": unit.name,
             "county": area_name(&self.published.roster, self.rules(), unit),
-            "effect": self.amount(&effect.size),
+            "effect": self.amount_text(&effect.size),
             "shifts": shifts.collect::<Value>(),
             "delegate_sums": effect.delegate_sums,
             "undecided": effect.undecided,
@@ -255,8 +255,8 @@ impl<'a> PartListing<'a> {
         );
         lines.push(format!(
             "  effect on {}: {}",
-            self.measure(),
-            self.effect(effect)
+            self.measure_name(),
+            self.effect_text(effect)
         ));
         lines.extend(effect.delegate_sums.map(|(published, claimed)| {
             format!("  check your row: with it the delegates add up to {claimed}, not {published}")
@@ -264,11 +264,11 @@ impl<'a> PartListing<'a> {
         lines
     }
 
-    fn effect(&self, effect: &Effect) -> String {
+    fn effect_text(&self, effect: &Effect) -> String {
         let shifts = effect.shifts.iter().map(|(group, shift)| {
-            let known = self.rules().group(group);
-            let name = known.map_or_else(|| group.as_str(), |it| &it.name);
-            format!("{name} {}", self.shift(shift))
+            let known_group = self.rules().group(group);
+            let name = known_group.map_or_else(|| group.as_str(), |it| &it.name);
+            format!("{name} {}", self.shift_text(shift))
         });
         let undecided = (effect.undecided > 0).then(|| {
             format!(
@@ -292,11 +292,11 @@ impl<'a> PartListing<'a> {
             .map(|it| format!("{} ({})", it.name, it.id));
         heading
             .into_iter()
-            .chain(self.sentences(key_columns))
+            .chain(self.summary_lines(key_columns))
             .collect()
     }
 
-    fn sentences(&self, key_columns: &str) -> Vec<String> {
+    fn summary_lines(&self, key_columns: &str) -> Vec<String> {
         let Comparison {
             units,
             cells,
@@ -313,42 +313,42 @@ impl<'a> PartListing<'a> {
                 counted(units, "precinct")
             )
         };
-        let compared = format!(
+        let compared_line = format!(
             "Compared: {}, found by `{key_columns}`.",
             figures(*cells, *units)
         );
         if differing.is_empty() {
-            return vec![compared, "None of them differs.".to_owned()];
+            return vec![compared_line, "None of them differs.".to_owned()];
         }
         let different = figures(
             differing.iter().map(|it| it.cells.len()).sum(),
             differing.len(),
         );
-        let top_note = (self.listed.len() < differing.len())
-            .then(|| format!("; --top lists {}", self.listed.len()));
+        let top_note = (self.listed_units.len() < differing.len())
+            .then(|| format!("; --top lists {}", self.listed_units.len()));
         let [published, claimed] = self.comparison.headlines(self.published);
         vec![
-            compared,
+            compared_line,
             format!("Different: {different}{}.", top_note.unwrap_or_default()),
             format!("Published: {published}"),
             format!("With your figures: {claimed}"),
         ]
     }
 
-    fn shift(&self, shift: &Shift) -> String {
+    fn shift_text(&self, shift: &Shift) -> String {
         match shift {
-            Shift::Gain(more) => format!("+{}", self.amount(more)),
-            Shift::Loss(less) => format!("-{}", self.amount(less)),
+            Shift::Gain(increase) => format!("+{}", self.amount_text(increase)),
+            Shift::Loss(decrease) => format!("-{}", self.amount_text(decrease)),
         }
     }
 
-    fn amount(&self, amount: &Sde) -> String {
+    fn amount_text(&self, amount: &Sde) -> String {
         self.rules()
             .award()
             .map_or_else(|| amount.decimal(0), |_| amount.decimal(4))
     }
 
-    fn measure(&self) -> &'static str {
+    fn measure_name(&self) -> &'static str {
         self.rules()
             .award()
             .map_or("votes", |_| "delegate equivalents")
@@ -360,7 +360,7 @@ impl<'a> PartListing<'a> {
 }
 
 /// One line for each cause.
-fn left_out(causes: &[LeftOut]) -> Vec<String> {
+fn left_out_lines(causes: &[LeftOut]) -> Vec<String> {
     let causes = causes
         .iter()
         .map(|LeftOut { lines, why }| format!("{}: {why}", line_numbers(lines)));

@@ -13,7 +13,7 @@ pub(super) struct Name(Vec<Person>);
 #[derive(Debug, Clone)]
 struct Person {
     given_names: Vec<String>,
-    last: String,
+    last_name: String,
     suffix: Option<String>,
 }
 
@@ -32,22 +32,24 @@ impl Name {
     /// The usual short forms, each in small letters and without spaces.
     pub(super) fn short_forms(&self) -> Vec<String> {
         let Some(Person {
-            given_names, last, ..
+            given_names,
+            last_name,
+            ..
         }) = self.0.first()
         else {
             return Vec::new();
         };
-        let (all, first) = (
+        let (all_names, first) = (
             given_names.concat(),
             given_names.first().map_or("", String::as_str),
         );
         vec![
-            last.clone(),
-            format!("{all}{last}"),
-            format!("{last}{all}"),
-            format!("{first}{last}"),
-            format!("{last}{first}"),
-            self.0.iter().map(|it| it.last.as_str()).collect(),
+            last_name.clone(),
+            format!("{all_names}{last_name}"),
+            format!("{last_name}{all_names}"),
+            format!("{first}{last_name}"),
+            format!("{last_name}{first}"),
+            self.0.iter().map(|it| it.last_name.as_str()).collect(),
         ]
     }
 }
@@ -56,31 +58,31 @@ impl Person {
     /// `None` for a number alone, which is no name.
     fn parse(name: &str) -> Option<Self> {
         let (before, after) = name.split_once(',').unwrap_or((name, ""));
-        let all = words(after).into_iter().chain(words(before));
+        let name_words = words(after).into_iter().chain(words(before));
         let (mut suffixes, mut given_names): (Vec<String>, Vec<String>) =
-            all.partition(|word| SUFFIXES.contains(&word.as_str()));
-        let last = given_names
+            name_words.partition(|word| SUFFIXES.contains(&word.as_str()));
+        let last_name = given_names
             .pop()
             .filter(|_| name.contains(char::is_alphabetic))?;
         Some(Self {
             given_names,
-            last,
+            last_name,
             suffix: suffixes.pop(),
         })
     }
 
     fn fits(&self, other: &Self) -> bool {
         let (one, another) = (self.given_names.as_slice(), other.given_names.as_slice());
-        let is_part = |is_same: fn(&str, &str) -> bool| {
+        let is_subset = |is_same: fn(&str, &str) -> bool| {
             is_subsequence(one, another, is_same) || is_subsequence(another, one, is_same)
         };
         // `Mary Stone` is not `Lee M. Stone`.
-        let firsts = one.first().zip(another.first());
-        let begins_alike = firsts.is_some_and(|(one, other)| is_alike(one, other));
+        let first_names = one.first().zip(another.first());
+        let begins_alike = first_names.is_some_and(|(one, other)| is_alike(one, other));
         let suffixes = self.suffix.as_ref().zip(other.suffix.as_ref());
-        self.last == other.last
+        self.last_name == other.last_name
             && suffixes.is_none_or(|(one, other)| one == other)
-            && (is_part(|one, other| one == other) || (begins_alike && is_part(is_alike)))
+            && (is_subset(|one, other| one == other) || (begins_alike && is_subset(is_alike)))
     }
 }
 

@@ -26,14 +26,14 @@ pub struct PublishedSheets {
 }
 
 impl PublishedSheets {
-    /// Reads the rows of a node's results. `added` has the units that the roster lacks. The error says what does not fit.
+    /// Reads the rows of a node's results. `added_units` has the units that the roster lacks. The error says what does not fit.
     pub fn of(
         rules: &Rules,
         roster: &Roster,
-        added: Vec<Unit>,
+        added_units: Vec<Unit>,
         rows: &[UnitResult],
     ) -> Result<Self, String> {
-        let units = roster.units().cloned().chain(added);
+        let units = roster.units().cloned().chain(added_units);
         let mut units: BTreeMap<String, Unit> =
             units.map(|unit| (unit.id.to_string(), unit)).collect();
         let (mut sheets, mut withheld) = (BTreeMap::new(), BTreeSet::new());
@@ -66,10 +66,10 @@ impl PublishedSheets {
             let sites = rows
                 .iter()
                 .filter(|row| units.get(&row.unit).is_some_and(|unit| unit.kind == kind));
-            let all = sites.clone().find_map(|site| attendance(pool, site))?;
+            let attendance_total = sites.clone().find_map(|site| pool_attendance(pool, site))?;
             Some((
                 pool.id.clone(),
-                sites.fold(all, |remaining, site| {
+                sites.fold(attendance_total, |remaining, site| {
                     remaining.saturating_sub(site.attendees)
                 }),
             ))
@@ -94,13 +94,13 @@ impl PublishedSheets {
 
     /// The units and sheets of one contest.
     #[must_use]
-    pub fn part(&self, part: &Rules) -> Self {
-        let roster = self.roster.part(&self.rules, part);
+    pub fn part(&self, contest: &Rules) -> Self {
+        let roster = self.roster.part(&self.rules, contest);
         let sheets = self.sheets.iter();
-        let sheets = sheets.filter_map(|(id, sheet)| Some((id.clone(), sheet.part(part)?)));
+        let sheets = sheets.filter_map(|(id, sheet)| Some((id.clone(), sheet.part(contest)?)));
         let withheld = self.withheld.iter().filter(|id| roster.unit(id).is_some());
         Self {
-            rules: part.clone(),
+            rules: contest.clone(),
             sheets: sheets.collect(),
             withheld: withheld.cloned().collect(),
             withheld_attendance: self.withheld_attendance.clone(),
@@ -108,14 +108,14 @@ impl PublishedSheets {
             withdrawn: self
                 .withdrawn
                 .iter()
-                .filter_map(|id| part.part_group(id))
+                .filter_map(|id| contest.part_group(id))
                 .collect(),
             roster,
         }
     }
 
     /// Each published unit with its sheet.
-    pub(super) fn listed(&self) -> impl Iterator<Item = (&Unit, &Worksheet)> {
+    pub(super) fn unit_sheets(&self) -> impl Iterator<Item = (&Unit, &Worksheet)> {
         self.sheets
             .iter()
             .filter_map(|(id, sheet)| Some((self.roster.unit(id)?, sheet)))
@@ -123,7 +123,7 @@ impl PublishedSheets {
 }
 
 /// The attendance of a whole pool, from the published worth of one site's delegates. It reverses [`caucus::Sde::satellite`].
-fn attendance(pool: &Pool, site: &UnitResult) -> Option<u64> {
+fn pool_attendance(pool: &Pool, site: &UnitResult) -> Option<u64> {
     let row = site.groups.iter().find(|row| row.delegates > 0)?;
     let (numerator, denominator) = row.sde_exact.split_once('/')?;
     let factors = [pool.worth.get(), site.attendees, row.delegates];

@@ -28,8 +28,8 @@ const MODE_NAMES: &str =
 const SAMPLE_SIZE: usize = 1_000;
 
 /// Of each kind so many columns are used. Each one is read for every repeated figure.
-const MAX_SPLITTING: usize = 4;
-const MAX_UNCLEAR: usize = 32;
+const MAX_SPLIT_COLUMNS: usize = 4;
+const MAX_UNCLEAR_COLUMNS: usize = 32;
 
 /// The indexes of the columns that have neither figures nor their names, by what they say about two rows.
 #[derive(Debug, Default)]
@@ -50,25 +50,26 @@ impl Splits {
             let name = words(table.header().get(index).map_or("", String::as_str));
             let cells = table.rows().map(|row| row.cell(index));
             let values = cells.filter(|cell| !is_no_figure(cell));
-            let values: Vec<Vec<String>> = values.filter_map(part).take(SAMPLE_SIZE).collect();
+            let values: Vec<Vec<String>> =
+                values.filter_map(split_value).take(SAMPLE_SIZE).collect();
             let mut all_words = values.iter().flatten();
             let has_words = all_words.any(|word| word.contains(char::is_alphabetic));
-            let most_have = |known: &str| {
+            let most_values_have = |known: &str| {
                 let matching = values.iter().filter(|value| has_any(value, known)).count();
                 matching > 0 && matching * 2 >= values.len()
             };
             let has_figures = !has_words && has_any(&name, MODE_NAMES);
-            if has_figures || has_any(&name, COPY_WORDS) || most_have(VERSION_WORDS) {
+            if has_figures || has_any(&name, COPY_WORDS) || most_values_have(VERSION_WORDS) {
                 continue;
             }
             let can_split = has_words || name == ["mode"] || name == ["party"];
             let is_party = can_split && has_any(&name, PARTY_WORDS);
-            let is_mode = can_split && (has_any(&name, MODE_WORDS) || most_have(MODE_NAMES));
-            if is_party && splits.parties.len() < MAX_SPLITTING {
+            let is_mode = can_split && (has_any(&name, MODE_WORDS) || most_values_have(MODE_NAMES));
+            if is_party && splits.parties.len() < MAX_SPLIT_COLUMNS {
                 splits.parties.push(index);
-            } else if is_mode && splits.modes.len() < MAX_SPLITTING {
+            } else if is_mode && splits.modes.len() < MAX_SPLIT_COLUMNS {
                 splits.modes.push(index);
-            } else if splits.unclear.len() < MAX_UNCLEAR {
+            } else if splits.unclear.len() < MAX_UNCLEAR_COLUMNS {
                 splits.unclear.push(index);
             }
         }
@@ -88,7 +89,7 @@ pub(super) fn is_split_heading(name: &str) -> bool {
 }
 
 /// The part that a value of a splitting column names. `None` for the whole: `Total`, `All`, or nothing.
-pub(super) fn part(value: &str) -> Option<Vec<String>> {
+pub(super) fn split_value(value: &str) -> Option<Vec<String>> {
     let name = words(value);
     let is_whole =
         is_no_figure(value) || name.iter().any(is_sum_word) || has_any(&name, "all combined");

@@ -10,7 +10,7 @@ use text::words;
 
 use super::layout::Layout;
 use super::names::{Name, split_remarks};
-use super::splits::part;
+use super::splits::split_value;
 
 /// One place at which the table states a cell.
 #[derive(Clone, Copy)]
@@ -51,7 +51,7 @@ pub(super) struct FigureResolver<'a> {
 }
 
 /// A row that was added: the column that splits, the line, and whether it is a total.
-type Addend = (usize, u64, bool);
+type AddedLine = (usize, u64, bool);
 
 impl Notes {
     pub(super) fn leave_out(&mut self, lines: impl IntoIterator<Item = u64>, why: String) {
@@ -70,9 +70,9 @@ impl FigureResolver<'_> {
         let mut addends = Vec::new();
         let figure = self.sum(statements, columns, &mut addends)?;
         if !addends.is_empty()
-            && let Some(column) = self.other_subject(statements)
+            && let Some(column) = self.ambiguous_column(statements)
         {
-            self.leave_unclear(statements, column);
+            self.leave_out_unclear(statements, column);
             return None;
         }
         if figure > MAX_WRITTEN {
@@ -96,16 +96,16 @@ impl FigureResolver<'_> {
         &mut self,
         statements: &[Statement<'_>],
         columns: &[usize],
-        addends: &mut Vec<Addend>,
+        addends: &mut Vec<AddedLine>,
     ) -> Option<u64> {
         let (&column, rest) = match columns.split_first() {
             Some(split) if statements.len() > 1 => split,
-            Some(_) | None => return self.one_figure(statements),
+            Some(_) | None => return self.agreed_figure(statements),
         };
         let mut parts: BTreeMap<Option<Vec<String>>, Vec<Statement<'_>>> = BTreeMap::new();
         for it in statements {
             parts
-                .entry(part(it.row.cell(column)))
+                .entry(split_value(it.row.cell(column)))
                 .or_default()
                 .push(*it);
         }
@@ -135,30 +135,30 @@ impl FigureResolver<'_> {
     }
 
     /// The figure of statements that no known column tells apart.
-    fn one_figure(&mut self, statements: &[Statement<'_>]) -> Option<u64> {
-        let (first, others) = statements.split_first()?;
-        let mut rows = others.iter().filter(|_| !self.may_repeat);
+    fn agreed_figure(&mut self, statements: &[Statement<'_>]) -> Option<u64> {
+        let (first, later) = statements.split_first()?;
+        let mut rows = later.iter().filter(|_| !self.may_repeat);
         if let Some(column) = rows.find_map(|it| self.unclear_column(first.row, it.row)) {
-            self.leave_unclear(statements, column);
+            self.leave_out_unclear(statements, column);
             return None;
         }
-        let agree = others.iter().all(|it| it.figure == first.figure);
-        let outcome = match (agree, self.may_repeat) {
+        let all_agree = later.iter().all(|it| it.figure == first.figure);
+        let outcome = match (all_agree, self.may_repeat) {
             (true, true) => return Some(first.figure),
             (true, false) => "equal figures are compared once",
             (false, _) => "figures that contradict each other are not compared, so keep one",
         };
-        for other in others {
+        for other in later {
             let why = if first.row.line() == other.row.line() {
                 let [one, other] = [first.index, other.index].map(|it| self.layout.label(it));
                 format!("`{other}` repeats `{one}`; {outcome}")
             } else {
                 format!("`{}` is listed more than once; {outcome}", self.unit)
             };
-            let both = [first.row.line(), other.row.line()];
-            self.notes.leave_out(both, why);
+            let line_pair = [first.row.line(), other.row.line()];
+            self.notes.leave_out(line_pair, why);
         }
-        agree.then_some(first.figure)
+        all_agree.then_some(first.figure)
     }
 
     /// A column that may make two rows parts of one count: one without a known meaning, or `Ruiz (absentee)`.
@@ -171,13 +171,13 @@ impl FigureResolver<'_> {
     }
 
     /// A column by which rows of one cell may be about two offices, or two people with one last name.
-    fn other_subject(&self, statements: &[Statement<'_>]) -> Option<usize> {
+    fn ambiguous_column(&self, statements: &[Statement<'_>]) -> Option<usize> {
         let layout = self.layout;
-        let (first, others) = statements.split_first()?;
-        let differs = |index: usize, is_same: fn(&str, &str) -> bool| {
+        let (first, later) = statements.split_first()?;
+        let differs = |index: usize, is_equal: fn(&str, &str) -> bool| {
             let first_value = first.row.cell(index);
-            let mut values = others.iter().map(|it| it.row.cell(index));
-            values.any(|value| value != first_value && !is_same(first_value, value))
+            let mut values = later.iter().map(|it| it.row.cell(index));
+            values.any(|value| value != first_value && !is_equal(first_value, value))
         };
         let offices = layout.office_column.filter(|index| {
             layout.contest_column.is_none() && differs(*index, str::eq_ignore_ascii_case)
@@ -186,7 +186,7 @@ impl FigureResolver<'_> {
         offices.or_else(|| names.filter(|index| differs(*index, is_same_name)))
     }
 
-    fn leave_unclear(&mut self, statements: &[Statement<'_>], column: usize) {
+    fn leave_out_unclear(&mut self, statements: &[Statement<'_>], column: usize) {
         let why = format!(
             "rows for one figure differ in `{}`, and are not compared; if they are its parts, name each in a column \
              `mode`, or else keep one",

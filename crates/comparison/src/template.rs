@@ -9,17 +9,20 @@ use super::headings::cell_name;
 /// A CSV file with one row for each unit and one column for each cell, in the order of the paper sheet. It begins with
 /// a byte order mark, without which Excel misreads accents.
 pub fn template(rules: &Rules, roster: &Roster) -> Result<Vec<u8>, csv::Error> {
-    write(rules, roster, &rules.cells().collect::<Vec<_>>())
+    write_csv(rules, roster, &rules.cells().collect::<Vec<_>>())
 }
 
 /// As [`template`], with only the units and cells of one contest. Its headings name the contest.
-pub fn template_of(rules: &Rules, roster: &Roster, part: &Rules) -> Result<Vec<u8>, csv::Error> {
-    let cells: Vec<Cell> = part.cells().map(|cell| part.whole_cell(&cell)).collect();
-    write(rules, &roster.part(rules, part), &cells)
+pub fn template_of(rules: &Rules, roster: &Roster, contest: &Rules) -> Result<Vec<u8>, csv::Error> {
+    let cells: Vec<Cell> = contest
+        .cells()
+        .map(|cell| contest.whole_cell(&cell))
+        .collect();
+    write_csv(rules, &roster.part(rules, contest), &cells)
 }
 
 /// A cell that is not on a unit's sheet has `n/a`.
-fn write(rules: &Rules, roster: &Roster, cells: &[Cell]) -> Result<Vec<u8>, csv::Error> {
+fn write_csv(rules: &Rules, roster: &Roster, cells: &[Cell]) -> Result<Vec<u8>, csv::Error> {
     let mut table = csv::Writer::from_writer(Vec::from("\u{feff}"));
     let names = cells.iter().map(|cell| as_text(&cell_name(rules, cell)));
     let labels = ["Precinct ID", "County", "Precinct name"].map(str::to_owned);

@@ -8,7 +8,7 @@ use crate::people::verify_proofs;
 use crate::signed::ChairRequest;
 use crate::state::person::AdmissionRequest;
 use crate::state::rows::Rows;
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 /// Applies the JSON command in `bytes` to the state in `tables`. It uses the time of the last command that had one.
 ///
@@ -23,13 +23,13 @@ fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(Answer, Ch
         return Ok((Answer::Refused(refusal), Changes::default()));
     };
     let outcome = if let Command::ProvenAct { note } = &command {
-        verify_proofs::act(tables, now, note)
+        verify_proofs::apply_proven_act(tables, now, note)
     } else {
         let mut rows = Rows::new(tables, now);
         execute(&mut rows, command).map(|answer| (answer, rows.into_changes()))
     };
     let refused = |refusal| (Answer::Refused(refusal), Changes::default());
-    let (answer, changes) = Stop::separate(outcome)?.unwrap_or_else(refused);
+    let (answer, changes) = Failure::split_refusal(outcome)?.unwrap_or_else(refused);
     let mut rows = Rows::new(tables, now);
     rows.count_change(changes)?;
     Ok((answer, rows.into_changes()))
@@ -48,11 +48,11 @@ pub fn refusal<T: Tables>(tables: &T, clock: u64, bytes: &[u8]) -> Result<Option
     })
 }
 
-fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer, Stop> {
+fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer, Failure> {
     match command {
         Command::Staff { note } => {
             let staff = rows.verify_registrars(&note, 1)?;
-            rows.list_people(staff)
+            rows.apply_staff_list(staff)
         }
         Command::SignIn {
             card,
@@ -88,9 +88,9 @@ fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer
         }
         Command::Chair { note } => {
             let request = rows.verify_chair(&note, |request: &ChairRequest| &request.unit)?;
-            rows.take_request(request, &note)
+            rows.handle_request(request, &note)
         }
-        Command::Chairs { note } => rows.list_chairs(&note),
+        Command::Chairs { note } => rows.apply_chair_list(&note),
         Command::Forget { note } => rows.forget(&note),
         Command::Scan { note } => rows.release_scan(&note),
         Command::Stored { image } => rows.mark_stored(&image),

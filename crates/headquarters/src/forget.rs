@@ -13,11 +13,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
 use crate::signed::Signable;
-use crate::state::rows::{COUNTS, FORGOTTEN, Forgotten, Rows};
-use crate::stop::Stop;
+use crate::state::rows::{COUNTS, DELETIONS, Forgotten, Rows};
+use crate::stop::Failure;
 
 /// How many registrars must sign the request.
-const REGISTRARS: usize = 2;
+const MIN_REGISTRARS: usize = 2;
 
 /// A request to delete all personal data of headquarters.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,7 +38,7 @@ impl Signable for Forget {
 
 impl<T: Tables> Rows<'_, T> {
     /// Deletes all personal data, unless the election or a dispute is open.
-    pub(crate) fn forget(&mut self, note: &str) -> Result<Answer, Stop> {
+    pub(crate) fn forget(&mut self, note: &str) -> Result<Answer, Failure> {
         if !self.follows(RuleChange::Forgetting)? {
             let why = "a node of an earlier release cannot delete it: upgrade all nodes first";
             return Err(Refusal::StillOpen {
@@ -46,8 +46,8 @@ impl<T: Tables> Rows<'_, T> {
             }
             .into());
         }
-        let Forget { time, .. } = self.verify_registrars(note, REGISTRARS)?;
-        let deletions = self.get(FORGOTTEN, "")?.unwrap_or_default();
+        let Forget { time, .. } = self.verify_registrars(note, MIN_REGISTRARS)?;
+        let deletions = self.get(DELETIONS, "")?.unwrap_or_default();
         if time == deletions.times {
             // The same request came again, because its answer was lost.
             return Ok(Answer::DONE);
@@ -62,11 +62,11 @@ impl<T: Tables> Rows<'_, T> {
         if let Some(why) = self.still_open()? {
             return Err(Refusal::StillOpen { why }.into());
         }
-        let mut retained = self.keep_released_scans()?;
-        retained.extend([COUNTS.row(""), FORGOTTEN.row("")]);
-        self.remove_all_but(&retained)?;
+        let mut kept_rows = self.keep_released_scans()?;
+        kept_rows.extend([COUNTS.full_key(""), DELETIONS.full_key("")]);
+        self.remove_all_but(&kept_rows)?;
         self.put(
-            FORGOTTEN,
+            DELETIONS,
             "",
             &Forgotten {
                 times: time,

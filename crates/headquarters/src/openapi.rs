@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// The variants of `Matter`: the field, the derived name and the released name.
-const MATTERS: [(&str, &str, &str); 4] = [
+const CONTENT_VARIANTS: [(&str, &str, &str); 4] = [
     ("call", "MatterCall", "WantedCall"),
     ("listen", "MatterListen", "Listening"),
     ("photo", "MatterPhoto", "Photographs"),
@@ -54,9 +54,9 @@ fn matter_as_released(schemas: &mut Schemas) {
     matter["description"] = schemas["Matter"]["description"].take();
     assert_eq!(
         schemas["Matter"]["oneOf"].as_array().unwrap().len(),
-        MATTERS.len()
+        CONTENT_VARIANTS.len()
     );
-    for (field, variant, name) in MATTERS {
+    for (field, variant, name) in CONTENT_VARIANTS {
         let mut fields = schemas.remove(&format!("{variant}Fields")).unwrap();
         fields["description"] = schemas.remove(variant).unwrap()["description"].take();
         schemas.insert(name.into(), fields);

@@ -12,12 +12,12 @@ use crate::answer::{Answer, Refusal};
 use crate::people::staff::Author;
 use crate::signed::has_signed;
 use crate::state::person::{Decision, PersonNumber, Role};
-use crate::state::rows::{Kind, Rows};
-use crate::stop::Stop;
+use crate::state::rows::{RowKind, Rows};
+use crate::stop::Failure;
 use crate::view::Headquarters;
 
 /// Notes of publishers that wait for a second signature, by the hashes of their texts.
-pub(crate) const PROPOSALS: Kind<Proposal> = Kind::new("work/proposal/");
+pub(crate) const PROPOSALS: RowKind<Proposal> = RowKind::new("work/proposal/");
 
 /// Most notes that may wait at the same time. Withholding everything takes one for each scope that was published by name.
 const MAX_PROPOSALS: usize = 2_000;
@@ -52,25 +52,26 @@ pub struct ProposalView {
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Stores a note for a second publisher.
-    pub(crate) fn propose(&mut self, note: String) -> Result<Answer, Stop> {
-        self.rows.require(RuleChange::Publishers)?;
+    pub(crate) fn propose(&mut self, note: String) -> Result<Answer, Failure> {
+        self.rows.require_rule(RuleChange::Publishers)?;
         self.require_role(Role::Publisher)?;
-        let signed = SignedNote::parse(note.as_bytes());
-        let signed = signed.map_err(|error| Refusal::malformed(error.to_string()))?;
-        let leaf = Leaf::parse(&signed).map_err(|error| Refusal::malformed(error.to_string()))?;
+        let parsed_note = SignedNote::parse(note.as_bytes());
+        let parsed_note = parsed_note.map_err(|error| Refusal::malformed(error.to_string()))?;
+        let leaf =
+            Leaf::parse(&parsed_note).map_err(|error| Refusal::malformed(error.to_string()))?;
         if !matches!(leaf, Leaf::Publish(_) | Leaf::Hold(_) | Leaf::Close(_)) {
             return Err(Refusal::malformed("publishers do not sign this").into());
         }
         let keys = self.person.keys.iter().map(|key| VerifierKey::parse(key));
-        if !keys.flatten().any(|key| has_signed(&key, &signed)) {
+        if !keys.flatten().any(|key| has_signed(&key, &parsed_note)) {
             return Err(Refusal::BadSignature.into());
         }
-        let mut waiting = 0_usize;
+        let mut waiting_count = 0_usize;
         for proposal in self.rows.all(PROPOSALS)? {
             if self.rows.is_recorded(&proposal)? {
                 self.rows.remove(PROPOSALS, &proposal.id);
             } else {
-                waiting = waiting.saturating_add(1);
+                waiting_count = waiting_count.saturating_add(1);
             }
         }
         let max = if self.rows.follows(RuleChange::ManyProposals)? {
@@ -78,10 +79,10 @@ impl<T: Tables> Author<'_, '_, T> {
         } else {
             OLD_MAX_PROPOSALS
         };
-        if waiting >= max {
+        if waiting_count >= max {
             return Err(Refusal::malformed("too many acts wait; sign or drop some first").into());
         }
-        let id = sha256(signed.text().as_bytes()).to_hex();
+        let id = sha256(parsed_note.text().as_bytes()).to_hex();
         let proposal = Proposal {
             id: id.clone(),
             decision: self.decision_now(),
@@ -92,8 +93,8 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Drops a waiting note. Any publisher may do this, because nobody is obliged to sign it.
-    pub(crate) fn drop_proposal(&mut self, id: &str) -> Result<Answer, Stop> {
-        self.rows.require(RuleChange::Publishers)?;
+    pub(crate) fn drop_proposal(&mut self, id: &str) -> Result<Answer, Failure> {
+        self.rows.require_rule(RuleChange::Publishers)?;
         self.require_role(Role::Publisher)?;
         if self.rows.get(PROPOSALS, id)?.is_none() {
             return Err(Refusal::NoItem.into());
@@ -106,11 +107,11 @@ impl<T: Tables> Author<'_, '_, T> {
 impl<T: Tables> Headquarters<'_, T> {
     /// Acts of publishers that wait for a second signature, the oldest first.
     pub fn proposals(&self) -> Result<Vec<ProposalView>, Fault> {
-        let mut waiting = Vec::new();
+        let mut views = Vec::new();
         for proposal in self.rows.all(PROPOSALS)? {
             if !self.rows.is_recorded(&proposal)? {
                 let Decision { by, at } = proposal.decision;
-                waiting.push(ProposalView {
+                views.push(ProposalView {
                     id: proposal.id,
                     number: by,
                     name: self.rows.name_of(Some(by))?.unwrap_or_default(),
@@ -119,8 +120,8 @@ impl<T: Tables> Headquarters<'_, T> {
                 });
             }
         }
-        waiting.sort_by_key(|proposal| proposal.at);
-        Ok(waiting)
+        views.sort_by_key(|proposal| proposal.at);
+        Ok(views)
     }
 }
 

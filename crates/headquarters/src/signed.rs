@@ -24,7 +24,7 @@ use crate::command::MailedImage;
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::Rows;
 use crate::state::secret::SecretHash;
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 /// A text to sign. Its JSON names its election, in `election` and `genesis`.
 pub trait Signable: Serialize + DeserializeOwned {
@@ -167,9 +167,9 @@ pub fn signed_text<S: Signable>(payload: &S) -> String {
         if character.is_ascii() {
             text.push(character);
         } else {
-            for unit in character.encode_utf16(&mut [0; 2]) {
+            for code_unit in character.encode_utf16(&mut [0; 2]) {
                 // Writing to a string does not fail.
-                let _ = write!(text, "\\u{unit:04x}");
+                let _ = write!(text, "\\u{code_unit:04x}");
             }
         }
     }
@@ -193,7 +193,7 @@ impl<T: Tables> Rows<'_, T> {
         &self,
         note: &str,
         min_signers: usize,
-    ) -> Result<S, Stop> {
+    ) -> Result<S, Failure> {
         // A long list comes in many notes, and a large election has many keys. So only the signers' keys are read.
         let signed = SignedNote::parse(note.as_bytes()).ok();
         let mut keys = Vec::new();
@@ -210,7 +210,7 @@ impl<T: Tables> Rows<'_, T> {
         &self,
         note: &str,
         unit: impl Fn(&S) -> &str,
-    ) -> Result<S, Stop> {
+    ) -> Result<S, Failure> {
         let (payload, _) = self.verify(note, 1, |payload| match UnitId::parse(unit(payload)) {
             Ok(unit) => self.ledger().keys_of_unit(&unit),
             Err(_) => Ok(Vec::new()),
@@ -225,7 +225,7 @@ impl<T: Tables> Rows<'_, T> {
         note: &str,
         min_signers: usize,
         keys: impl FnOnce(&S) -> Result<Vec<String>, Fault>,
-    ) -> Result<(S, usize), Stop> {
+    ) -> Result<(S, usize), Failure> {
         let Some((note, payload)) = parse::<S>(note) else {
             return Err(Refusal::malformed("this is not a request of this kind").into());
         };

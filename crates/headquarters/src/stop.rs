@@ -6,14 +6,14 @@ use crate::answer::Refusal;
 
 /// A refusal or a fault.
 #[derive(Debug, derive_more::From)]
-pub(crate) enum Stop {
+pub(crate) enum Failure {
     Refused(Refusal),
     Fault(Fault),
 }
 
-impl Stop {
+impl Failure {
     /// Separates a refusal, which the caller may want to handle, from a fault, which it must pass on.
-    pub(crate) fn separate<V>(result: Result<V, Self>) -> Result<Result<V, Refusal>, Fault> {
+    pub(crate) fn split_refusal<V>(result: Result<V, Self>) -> Result<Result<V, Refusal>, Fault> {
         match result {
             Ok(value) => Ok(Ok(value)),
             Err(Self::Refused(refusal)) => Ok(Err(refusal)),

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer::Refusal;
 use crate::item_id::ItemId;
-use crate::people::sessions::has_ended;
+use crate::people::sessions::has_expired;
 use crate::queue::Queue;
 use crate::signed::CallQuestion;
 use crate::state::call_order;
@@ -18,11 +18,11 @@ use crate::state::counts::EndedItems;
 use crate::state::item::Item;
 use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
 use crate::state::rows::{
-    ADMISSION_REQUESTS, CARD_KEYS, CARDS, CHANGES, FORGOTTEN, Forgotten, IMAGES, KnownImage,
+    ADMISSION_REQUESTS, CARD_KEYS, CARDS, CHANGES, DELETIONS, Forgotten, IMAGES, KnownImage,
     PEOPLE, Rows, SESSIONS,
 };
 use crate::state::secret::SecretHash;
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 /// Typed reads over the tables, at one point in time.
 #[derive(Debug)]
@@ -157,7 +157,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// Whether headquarters was ever used.
     pub fn is_open(&self) -> Result<bool, Fault> {
-        Ok(!self.rows.all(PEOPLE)?.is_empty() || self.rows.get(FORGOTTEN, "")?.is_some())
+        Ok(!self.rows.all(PEOPLE)?.is_empty() || self.rows.get(DELETIONS, "")?.is_some())
     }
 
     /// The person and session behind this token hash.
@@ -171,8 +171,9 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         // This uses the log's time. With its own clock, a node that is ahead would sign everybody out.
         let ledger = self.rows.ledger();
         let now = ledger.last_time()?.get();
-        let ended = ledger.follows(RuleChange::GuardedDesks)? && has_ended(&person, &session, now);
-        Ok((!ended).then_some((person, session)))
+        let is_expired =
+            ledger.follows(RuleChange::GuardedDesks)? && has_expired(&person, &session, now);
+        Ok((!is_expired).then_some((person, session)))
     }
 
     /// The current time in Unix milliseconds. It is never earlier than the last command.
@@ -221,7 +222,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// What the registrars have decided about a person's keys.
     pub fn key_status(&self, election: &str, number: PersonNumber) -> Result<KeyStatus, Fault> {
-        let (ledger, mut standing) = (self.rows.ledger(), KeyStatus::NotAdmitted);
+        let (ledger, mut status) = (self.rows.ledger(), KeyStatus::NotAdmitted);
         for name in ["person", "desk"].map(|kind| format!("{election}/{kind}/{}", number.0)) {
             for key in ledger.keys_in_force(&name)? {
                 if !self.refuses_key(&key.name, key.id)? {
@@ -229,10 +230,10 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 }
             }
             if ledger.knows_revoked_key_named(&name)? {
-                standing = KeyStatus::Revoked;
+                status = KeyStatus::Revoked;
             }
         }
-        Ok(standing)
+        Ok(status)
     }
 
     /// Whether nodes refuse one of the signatures of a note.
@@ -267,29 +268,29 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     /// The queues.
     pub fn queues(&self) -> Result<Vec<QueueView>, Fault> {
         let items = self.rows.open_items()?;
-        let present = self.rows.present()?;
+        let present = self.rows.present_people()?;
         let mut people = self.rows.all(PEOPLE)?;
         people.retain(|person| present.contains(&person.number));
         let [chairs, others, photos, reviews] = self.rows.counts()?.ended;
         let unassigned_reviews = self.rows.unassigned_reviews(&items)?;
         let queues = Queue::ALL.into_iter().map(|queue| {
             let ended = match queue {
-                Queue::Calls => sum(chairs, others),
+                Queue::Calls => add_totals(chairs, others),
                 Queue::Photos => photos,
                 Queue::Review => reviews,
             };
-            let (held, free): (Vec<&Item>, Vec<&Item>) = items
+            let (held, waiting_items): (Vec<&Item>, Vec<&Item>) = items
                 .iter()
                 .filter(|item| item.queue() == queue && item.is_whole())
                 .filter(|item| !item.waits_for_chair(&items))
                 .partition(|item| item.is_being_worked_on(&present));
-            let oldest = free.iter().map(|item| item.came).min();
+            let oldest = waiting_items.iter().map(|item| item.came).min();
             let owners = people.iter().filter(|person| {
                 let works_on = |item: &&Item| item.is_worked_on_by(person.number);
                 person.queue == Some(queue) || held.iter().any(works_on)
             });
             let owners = owners.map(|person| person.name.clone()).collect();
-            let (mut waiting, held) = (count(free.len()), count(held.len()));
+            let (mut waiting, held) = (to_u64(waiting_items.len()), to_u64(held.len()));
             if queue == Queue::Review {
                 waiting = waiting.saturating_add(unassigned_reviews);
             }
@@ -297,7 +298,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
             QueueView {
                 queue,
                 waiting,
-                later: count(free.iter().filter(is_later).count()),
+                later: to_u64(waiting_items.iter().filter(is_later).count()),
                 oldest_seconds: oldest.map(|came| self.rows.now.saturating_sub(came) / 1_000),
                 held,
                 ended: u64::from(ended.items),
@@ -332,16 +333,16 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let sessions = self.rows.all(SESSIONS)?;
         let people = self.rows.all(PEOPLE)?.into_iter();
         let stations = people.map(|person| {
-            let live = sessions.iter().filter(|session| {
+            let live_sessions = sessions.iter().filter(|session| {
                 session.person == person.number && session.is_live(self.rows.now)
             });
-            let session = live.max_by_key(|session| session.seen).cloned();
+            let session = live_sessions.max_by_key(|session| session.seen).cloned();
             let item = self.rows.current_item(person.number)?;
-            let free = session
+            let idle_since = session
                 .as_ref()
                 .map(|session| session.since.max(person.free_since));
             let held = item.as_ref().and_then(|item| item.holder);
-            let since = held.map(|holder| holder.since).or(free);
+            let since = held.map(|holder| holder.since).or(idle_since);
             Ok(StationView {
                 number: person.number,
                 name: person.name,
@@ -378,8 +379,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// Desks that wait for admission.
     pub fn doors(&self) -> Result<Vec<AdmissionRequestView>, Fault> {
-        let doors = self.rows.all(ADMISSION_REQUESTS)?.into_iter();
-        let waiting = doors.filter(|request| request.waits(self.rows.now));
+        let requests = self.rows.all(ADMISSION_REQUESTS)?.into_iter();
+        let waiting = requests.filter(|request| request.is_waiting(self.rows.now));
         Ok(waiting
             .map(|request| AdmissionRequestView {
                 code: String::new(),
@@ -392,13 +393,13 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// The state of the chairs' calls, by unit.
     pub fn calls(&self) -> Result<BTreeMap<String, CallProgress>, Fault> {
-        let mut items = self.rows.open_in(Queue::Calls)?;
+        let mut items = self.rows.open_items_in(Queue::Calls)?;
         for call in &mut items {
             if self.rows.is_answered_by_report(call)? {
                 call.remarks.clear();
             }
         }
-        let present = self.rows.present()?;
+        let present = self.rows.present_people()?;
         let queue = call_order::queue(&items, &self.rows.counts()?, &present);
         let now = Duration::from_millis(self.rows.now);
         let calls = items.iter().filter(|item| item.is_chair_call());
@@ -406,14 +407,14 @@ impl<'a, T: Tables> Headquarters<'a, T> {
             let id = CallId(call.id.0);
             let wait = queue.expected_wait(id, now, call_order::PLANNED_CALL_LENGTH);
             let questions = call.remarks.iter().filter(|remark| remark.is_question);
-            let signed = call.readings.iter().filter(|one| one.note.is_some());
+            let signed_readings = call.readings.iter().filter(|one| one.note.is_some());
             let progress = CallProgress {
                 ahead: queue.ahead(id),
                 wait_seconds: wait.map(|wait| wait.as_secs()),
                 questions: questions.map(|remark| remark.text.clone()).collect(),
-                word: call.word().map(ToOwned::to_owned),
+                word: call.call_word().map(ToOwned::to_owned),
                 asked: call.asked.clone(),
-                signatures: signed.count(),
+                signatures: signed_readings.count(),
             };
             Some((call.unit.clone()?, progress))
         });
@@ -426,12 +427,12 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let question = self
             .rows
             .verify_chair(note, |request: &CallQuestion| &request.unit);
-        Stop::separate(question.map(|question| question.unit))
+        Failure::split_refusal(question.map(|question| question.unit))
     }
 
     /// When all personal data was deleted, if it was.
     pub fn forgotten(&self) -> Result<Option<Forgotten>, Fault> {
-        self.rows.get(FORGOTTEN, "")
+        self.rows.get(DELETIONS, "")
     }
 
     /// Why the personal data cannot be deleted yet.
@@ -450,20 +451,20 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 }
 
-pub(crate) const fn sum(one: EndedItems, other: EndedItems) -> EndedItems {
+pub(crate) const fn add_totals(one: EndedItems, other: EndedItems) -> EndedItems {
     EndedItems {
         items: one.items.saturating_add(other.items),
         held_ms: one.held_ms.saturating_add(other.held_ms),
     }
 }
 
-pub(crate) fn count(items: usize) -> u64 {
+pub(crate) fn to_u64(items: usize) -> u64 {
     u64::try_from(items).unwrap_or(u64::MAX)
 }
 
 /// How long the people who work on items now need for all open items, at the average pace so far.
 fn seconds_to_clear(ended: EndedItems, waiting: u64, held: u64) -> Option<u64> {
     let open = u32::try_from(waiting.saturating_add(held)).unwrap_or(u32::MAX);
-    let all = ended.length().saturating_mul(open);
-    Some(all.checked_div(u32::try_from(held).ok()?)?.as_secs())
+    let total_time = ended.average_time().saturating_mul(open);
+    Some(total_time.checked_div(u32::try_from(held).ok()?)?.as_secs())
 }

@@ -41,17 +41,17 @@ pub fn simulate(
     let mut upcoming = upcoming.into_iter().peekable();
     let stations = usize::try_from(stations.get()).unwrap_or(usize::MAX);
     let mut queue = Queue::default();
-    let mut busy: BTreeSet<(Duration, CallId)> = BTreeSet::new();
+    let mut active_calls: BTreeSet<(Duration, CallId)> = BTreeSet::new();
     let mut waiting = BTreeMap::new();
     let mut served = Vec::with_capacity(calls.len());
     loop {
-        let next_end = busy.first().map(|(end, _)| *end);
+        let next_end = active_calls.first().map(|(end, _)| *end);
         let next_arrival = upcoming.peek().map(|(_, call)| call.at);
         let Some(now) = next_end.into_iter().chain(next_arrival).min() else {
             return served;
         };
-        while let Some((end, call)) = busy.first().copied().filter(|(end, _)| *end <= now) {
-            busy.remove(&(end, call));
+        while let Some((end, call)) = active_calls.first().copied().filter(|(end, _)| *end <= now) {
+            active_calls.remove(&(end, call));
             queue.finish(call, end);
         }
         let mut arrived = Vec::new();
@@ -60,11 +60,11 @@ pub fn simulate(
             waiting.insert(id, call);
             arrived.push(id);
         }
-        while busy.len() < stations
+        while active_calls.len() < stations
             && let Some(id) = queue.take(now)
             && let Some(call) = waiting.remove(&id)
         {
-            busy.insert((now.saturating_add(call.length), id));
+            active_calls.insert((now.saturating_add(call.length), id));
             let waited = now.saturating_sub(call.at);
             served.push(ServedCall { id, call, waited });
         }

@@ -25,19 +25,19 @@ impl Outstanding {
         if self.missing == 0 {
             return Some(Duration::ZERO);
         }
-        let (within, call) = (self.within.as_millis(), self.call.as_millis());
-        if self.recent_reports < MIN_REPORTS || within == 0 || call == 0 {
+        let (period_ms, call_ms) = (self.within.as_millis(), self.call.as_millis());
+        if self.recent_reports < MIN_REPORTS || period_ms == 0 || call_ms == 0 {
             return None;
         }
-        // In the time `within`, each additional person completes `within / call` calls.
-        let extra_pace = within.checked_mul(u128::from(more_people))?;
+        // In the time `period_ms`, each additional person completes `within / call` calls.
+        let extra_pace = period_ms.checked_mul(u128::from(more_people))?;
         let pace = u128::from(self.recent_reports)
-            .checked_mul(call)?
+            .checked_mul(call_ms)?
             .checked_add(extra_pace)?;
-        let work = u128::from(self.missing)
-            .checked_mul(within)?
-            .checked_mul(call)?;
-        let millis = u64::try_from(work.checked_div(pace)?).ok()?;
+        let scaled_reports = u128::from(self.missing)
+            .checked_mul(period_ms)?
+            .checked_mul(call_ms)?;
+        let millis = u64::try_from(scaled_reports.checked_div(pace)?).ok()?;
         Some(Duration::from_millis(millis))
     }
 }

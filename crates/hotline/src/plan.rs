@@ -38,14 +38,14 @@ impl Plan {
     /// Simulates the plan with the real queue.
     pub fn forecast(&self) -> Forecast {
         let served = simulate(&self.arrivals(), self.stations, |_, _, _| ());
-        let ends = served.iter().map(|served_call| {
+        let end_times = served.iter().map(|served_call| {
             served_call
                 .call
                 .at
                 .saturating_add(served_call.waited)
                 .saturating_add(served_call.call.length)
         });
-        let cleared = ends.max().unwrap_or_default();
+        let cleared = end_times.max().unwrap_or_default();
         let mut waits: Vec<Duration> = served
             .iter()
             .map(|served_call| served_call.waited)
@@ -61,16 +61,16 @@ impl Plan {
 
     /// The fewest stations at which nobody waits longer than `patience`. None if even 10,000 are too few.
     pub fn stations_for(&self, patience: Duration) -> Option<NonZeroU32> {
-        let if_sufficient = |stations: u32| {
+        let try_stations = |stations: u32| {
             let stations = NonZeroU32::new(stations)?;
             let plan = Self { stations, ..*self };
             (plan.forecast().longest_wait <= patience).then_some(stations)
         };
         let (mut too_few, mut enough) = (0_u32, MAX_STATIONS);
-        if_sufficient(enough)?;
+        try_stations(enough)?;
         while enough.saturating_sub(too_few) > 1 {
             let middle = too_few.midpoint(enough);
-            match if_sufficient(middle) {
+            match try_stations(middle) {
                 Some(_) => enough = middle,
                 None => too_few = middle,
             }
@@ -80,20 +80,20 @@ impl Plan {
 
     /// The calls of the plan. Their rate rises until the middle of the period and falls after it.
     fn arrivals(&self) -> Vec<Call> {
-        let within = self.within.as_millis();
-        let all = u128::from(self.calls).max(1);
+        let period_ms = self.within.as_millis();
+        let call_count = u128::from(self.calls).max(1);
         let offset_from_edge = |number: u128| {
             // Half of them come before the middle, and their number grows with the square of the time.
-            let square =
-                within.saturating_mul(within).saturating_mul(number) / all.saturating_mul(2);
+            let square = period_ms.saturating_mul(period_ms).saturating_mul(number)
+                / call_count.saturating_mul(2);
             Duration::from_millis(u64::try_from(square.isqrt()).unwrap_or(u64::MAX))
         };
         let calls = (0..self.calls).map(u128::from).map(|number| {
-            let at = if number.saturating_mul(2) < all {
+            let at = if number.saturating_mul(2) < call_count {
                 offset_from_edge(number)
             } else {
                 self.within
-                    .saturating_sub(offset_from_edge(all.saturating_sub(number)))
+                    .saturating_sub(offset_from_edge(call_count.saturating_sub(number)))
             };
             Call {
                 at,

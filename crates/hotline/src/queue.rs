@@ -10,7 +10,7 @@ const TURN_CYCLE: u32 = 10;
 
 /// How many calls the planned length counts for in the average. The first calls to end are the short ones, so their
 /// average alone would be too low.
-const PLANNED_CALLS: u32 = 100;
+const PLANNED_WEIGHT: u32 = 100;
 
 /// The id of a call, which the user of the queue assigns.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -105,7 +105,7 @@ impl Queue {
         for call in calls {
             let (lane, position) = (call.lane, (call.requested_at, call.id));
             match call.state {
-                CallState::Waits { not_before } => queue.wait(lane, position, not_before),
+                CallState::Waits { not_before } => queue.enqueue(lane, position, not_before),
                 CallState::Taken { since } => {
                     queue.taken.insert(call.id, TakenCall { lane, since });
                 }
@@ -120,20 +120,20 @@ impl Queue {
             return;
         }
         let requested_at = self.leave(call).unwrap_or(at);
-        self.wait(lane, (requested_at, call), at);
+        self.enqueue(lane, (requested_at, call), at);
     }
 
     /// Takes the next call for a free station. No other station gets it.
     pub fn take(&mut self, at: Duration) -> Option<CallId> {
-        let others_turn = self.turns % TURN_CYCLE == TURN_CYCLE - 1;
-        let lanes = if others_turn {
+        let is_others_turn = self.turns % TURN_CYCLE == TURN_CYCLE - 1;
+        let lanes = if is_others_turn {
             [Lane::Other, Lane::Chair]
         } else {
             [Lane::Chair, Lane::Other]
         };
         let (lane, position) = lanes
             .into_iter()
-            .find_map(|lane| Some((lane, self.lane(lane).first(at)?)))?;
+            .find_map(|lane| Some((lane, self.lane(lane).first_due(at)?)))?;
         self.leave(position.1);
         self.turns = self.turns.wrapping_add(1);
         let since = at;
@@ -171,38 +171,43 @@ impl Queue {
             Lane::Chair => (&self.chairs, &self.others),
             Lane::Other => (&self.others, &self.chairs),
         };
-        let before = u32::try_from(self.ahead(call)?).unwrap_or(u32::MAX);
+        let calls_ahead = u32::try_from(self.ahead(call)?).unwrap_or(u32::MAX);
         // Of ten turns, nine go to chairs and one to another caller.
-        let mixed_in = match lane {
-            Lane::Chair => before / (TURN_CYCLE - 1),
-            Lane::Other => before.saturating_add(1).saturating_mul(TURN_CYCLE - 1),
+        let other_calls = match lane {
+            Lane::Chair => calls_ahead / (TURN_CYCLE - 1),
+            Lane::Other => calls_ahead.saturating_add(1).saturating_mul(TURN_CYCLE - 1),
         };
-        let mixed_in = mixed_in.min(u32::try_from(other_lane.calls.len()).unwrap_or(u32::MAX));
-        let work = own_lane.length(planned).saturating_mul(before);
-        let work = work.saturating_add(other_lane.length(planned).saturating_mul(mixed_in));
-        let turns = before.saturating_add(mixed_in);
-        let length = work.checked_div(turns).unwrap_or_default();
+        let other_calls =
+            other_calls.min(u32::try_from(other_lane.calls.len()).unwrap_or(u32::MAX));
+        let total_time = own_lane.average_length(planned).saturating_mul(calls_ahead);
+        let total_time = total_time.saturating_add(
+            other_lane
+                .average_length(planned)
+                .saturating_mul(other_calls),
+        );
+        let turns = calls_ahead.saturating_add(other_calls);
+        let length = total_time.checked_div(turns).unwrap_or_default();
 
         // The stations become free one after the other, and again after each call that they take meanwhile.
-        let mut free: Vec<Duration> = self
+        let mut free_in: Vec<Duration> = self
             .taken
             .values()
             .map(|taken| self.time_left(taken, at, planned))
             .collect();
-        free.sort_unstable();
-        let stations = u32::try_from(free.len()).unwrap_or(u32::MAX);
+        free_in.sort_unstable();
+        let stations = u32::try_from(free_in.len()).unwrap_or(u32::MAX);
         let rounds = turns.checked_div(stations)?;
-        let first = free.get(usize::try_from(turns.checked_rem(stations)?).ok()?)?;
-        Some(first.saturating_add(length.saturating_mul(rounds)))
+        let first_free = free_in.get(usize::try_from(turns.checked_rem(stations)?).ok()?)?;
+        Some(first_free.saturating_add(length.saturating_mul(rounds)))
     }
 
     /// How much longer a call will take. A call that has exceeded the average length may end at any moment.
     fn time_left(&self, taken: &TakenCall, at: Duration, planned: Duration) -> Duration {
-        let length = self.lane(taken.lane).length(planned);
+        let length = self.lane(taken.lane).average_length(planned);
         length.saturating_sub(at.saturating_sub(taken.since))
     }
 
-    fn wait(&mut self, lane: Lane, position: Position, not_before: Duration) {
+    fn enqueue(&mut self, lane: Lane, position: Position, not_before: Duration) {
         self.waiting.insert(position.1, (lane, position));
         self.lane_mut(lane).calls.insert(position, not_before);
     }
@@ -224,18 +229,18 @@ impl Queue {
 
 impl LaneState {
     /// The first call that can be taken now.
-    fn first(&self, at: Duration) -> Option<Position> {
+    fn first_due(&self, at: Duration) -> Option<Position> {
         let mut calls = self.calls.iter();
         let (position, _) = calls.find(|(_, not_before)| **not_before <= at)?;
         Some(*position)
     }
 
     /// The average length of its calls. Until many have ended, it is close to the planned length.
-    fn length(&self, planned: Duration) -> Duration {
-        let planned = planned.saturating_mul(PLANNED_CALLS);
-        let calls = self.ended_calls.saturating_add(PLANNED_CALLS);
-        let all = self.total_time.saturating_add(planned);
-        all.checked_div(calls).unwrap_or_default()
+    fn average_length(&self, planned: Duration) -> Duration {
+        let planned = planned.saturating_mul(PLANNED_WEIGHT);
+        let calls = self.ended_calls.saturating_add(PLANNED_WEIGHT);
+        let total = self.total_time.saturating_add(planned);
+        total.checked_div(calls).unwrap_or_default()
     }
 }
 
@@ -300,7 +305,7 @@ mod tests {
     /// A restored queue returns the same calls in the same order, and forecasts the same waits.
     #[test]
     fn a_queue_goes_on_where_it_stood() {
-        let mut before = queue((0..30).map(|number| {
+        let mut calls_ahead = queue((0..30).map(|number| {
             let lane = if number % 3 == 0 {
                 Lane::Other
             } else {
@@ -323,7 +328,7 @@ mod tests {
             })
             .collect();
         for _ in 0..12 {
-            let id = before.take(at(50)).unwrap();
+            let id = calls_ahead.take(at(50)).unwrap();
             let call = calls.iter_mut().find(|call| call.id == id).unwrap();
             call.state = CallState::Taken { since: at(50) };
         }
@@ -334,13 +339,13 @@ mod tests {
         let mut after = Queue::restore(calls, history);
         let last = CallId(29);
         let planned = Duration::from_mins(8);
-        assert!(before.expected_wait(last, at(60), planned).is_some());
+        assert!(calls_ahead.expected_wait(last, at(60), planned).is_some());
         assert_eq!(
-            before.expected_wait(last, at(60), planned),
+            calls_ahead.expected_wait(last, at(60), planned),
             after.expected_wait(last, at(60), planned)
         );
         for _ in 0..18 {
-            assert_eq!(before.take(at(60)), after.take(at(60)));
+            assert_eq!(calls_ahead.take(at(60)), after.take(at(60)));
         }
     }
 

@@ -11,7 +11,7 @@ use text::NotText;
 use crate::error::{ListError, Result};
 use crate::import::{
     Ballot, CandidateColumns, Contest, ContestColumns, DelegateSettings, Night, Sheets, Winning,
-    heading, is_no_candidate, is_question, other_lines,
+    doubtful_line_warnings, heading, is_no_candidate, is_question,
 };
 use crate::{Warn, names};
 
@@ -44,8 +44,8 @@ pub fn rules_of_contests(
     ballot: &Ballot,
     warn: Warn,
 ) -> Result<Rules> {
-    let lists: Vec<&[String]> = contests.iter().map(|it| it.candidates.as_slice()).collect();
-    warn_of_other_lines(&lists, warn);
+    let name_lists: Vec<&[String]> = contests.iter().map(|it| it.candidates.as_slice()).collect();
+    warn_of_non_candidates(&name_lists, warn);
     let rules = night.rules_of_contests(contests, sheets, ballot);
     rules.map_err(|why| {
         let mentions_threshold = why.contains("threshold");
@@ -68,7 +68,7 @@ pub fn rules_of_count(
     winning: Winning,
     warn: Warn,
 ) -> Result<Rules> {
-    warn_of_other_lines(&[names], warn);
+    warn_of_non_candidates(&[names], warn);
     let rules_error = |why| ListError::new("cannot make a rule file").why([why]);
     let rules = night
         .rules_won_by(names, ballot, winning)
@@ -78,21 +78,21 @@ pub fn rules_of_count(
 }
 
 /// Names the lines that do not become candidates, and those that perhaps should not.
-fn warn_of_other_lines(contests: &[&[String]], warn: Warn) {
-    for warning in other_lines(contests) {
+fn warn_of_non_candidates(contests: &[&[String]], warn: Warn) {
+    for warning in doubtful_line_warnings(contests) {
         warn(&warning);
     }
-    let others: BTreeSet<&str> = contests
+    let non_candidates: BTreeSet<&str> = contests
         .iter()
         .copied()
         .flatten()
         .map(String::as_str)
         .filter(|name| is_no_candidate(name))
         .collect();
-    if !others.is_empty() {
+    if !non_candidates.is_empty() {
         warn(&format!(
             "these are no candidates, and are left out: {}; chairs report a ballot without a valid vote as blank or rejected",
-            Vec::from_iter(others).join(", ")
+            Vec::from_iter(non_candidates).join(", ")
         ));
     }
 }
@@ -120,7 +120,7 @@ impl CandidateList {
 
 /// Reads the column of candidates if the file has one with a known name; otherwise every line is a candidate.
 pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
-    let likeness = |cell: &str| match heading(cell.trim_matches('"')) {
+    let cell_likeness = |cell: &str| match heading(cell.trim_matches('"')) {
         Some(_) => Some(Likeness::Exact),
         None => CandidateColumns::is_heading(cell).then_some(Likeness::Partial),
     };
@@ -128,7 +128,7 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     let is_header = |line: &str| {
         let may_be_partial =
             line.contains([',', ';', '\t']) || line.to_lowercase().contains("name");
-        let mut cells = line.split([',', ';', '\t']).filter_map(likeness);
+        let mut cells = line.split([',', ';', '\t']).filter_map(cell_likeness);
         cells.any(|it| it == Likeness::Exact || may_be_partial)
     };
     let text = text::decode(bytes);
@@ -136,16 +136,16 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
         let text = text.map_err(|error| {
             ListError::new(format!("cannot read `{}`", file.display())).why(causes(&error))
         })?;
-        let mut head = text.lines().take(MAX_HEADER_LINES);
-        if !head.any(is_header) {
+        let mut first_lines = text.lines().take(MAX_HEADER_LINES);
+        if !first_lines.any(is_header) {
             return Ok(CandidateList::from_names(
                 text.lines().map(str::to_owned).collect(),
             ));
         }
     }
-    let unreadable = ListError::new("the list of candidates cannot be read");
-    let table = Table::read_any(file, None, likeness)
-        .map_err(|error| unreadable.clone().why(causes(&error)))?;
+    let read_error = ListError::new("the list of candidates cannot be read");
+    let table = Table::read_any(file, None, cell_likeness)
+        .map_err(|error| read_error.clone().why(causes(&error)))?;
     if !table.has_header() && table.header().len() > 1 {
         return Err(no_names_error());
     }
@@ -156,20 +156,20 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
         ));
     }
     let columns = table.header().iter().enumerate();
-    let best = columns
+    let best_column = columns
         .filter_map(|(index, name)| Some((heading(name)?, index, name)))
         .min();
-    let exact = best.filter(|(.., name)| name.to_lowercase().contains("candidat"));
+    let exact_column = best_column.filter(|(.., name)| name.to_lowercase().contains("candidat"));
     let only_column = (table.header().len() == 1).then_some(0);
-    let candidate = CandidateColumns::find(
+    let name_columns = CandidateColumns::find(
         &table,
-        exact.map(|it| it.1),
-        best.map(|it| it.1).or(only_column),
+        exact_column.map(|it| it.1),
+        best_column.map(|it| it.1).or(only_column),
     )
     .ok_or_else(no_names_error)?;
-    let names = table.rows().map(|row| candidate.name(row)).collect();
-    let terms = ContestColumns::of_one_contest(&table, candidate).terms(&table);
-    let (winning, delegates, warnings) = terms.map_err(|why| unreadable.why([why]))?;
+    let names = table.rows().map(|row| name_columns.name(row)).collect();
+    let terms = ContestColumns::of_one_contest(&table, name_columns).terms(&table);
+    let (winning, delegates, warnings) = terms.map_err(|why| read_error.why([why]))?;
     for warning in warnings {
         warn(&warning);
     }

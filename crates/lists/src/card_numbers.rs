@@ -3,7 +3,7 @@
 use headquarters::{CardHolder, CardHolders};
 
 use crate::error::{ListError, Result};
-use crate::people::{LAST_NUMBER, ListedPerson, line_error, role_name};
+use crate::people::{ListedPerson, MAX_CARD, line_error, role_name};
 
 /// A person with the number of the new card.
 #[derive(Debug)]
@@ -36,19 +36,19 @@ impl NumberedPerson {
     }
 }
 
-/// Numbers the people. A number in the list counts first, then `first`. Otherwise a person who has a card keeps its
+/// Numbers the people. A number in the list counts first, then `first_number`. Otherwise a person who has a card keeps its
 /// number, and a new name gets a number that was never used.
 pub fn assign(
     people: Vec<ListedPerson>,
-    first: Option<u32>,
+    first_number: Option<u32>,
     cards: &CardHolders,
 ) -> Result<Vec<NumberedPerson>> {
     let listed_numbers: Vec<u32> = people.iter().filter_map(|person| person.number).collect();
-    let mut unused =
+    let mut free_numbers =
         (cards.last_number.saturating_add(1)..).filter(|it| !listed_numbers.contains(it));
-    let mut numbered: Vec<NumberedPerson> = Vec::with_capacity(people.len());
+    let mut new_cards: Vec<NumberedPerson> = Vec::with_capacity(people.len());
     for (offset, person) in (0_u32..).zip(people) {
-        let is_free = |number: u32| numbered.iter().all(|other| other.number != number);
+        let is_free = |number: u32| new_cards.iter().all(|other| other.number != number);
         let current_card = cards.holders.iter().find(|holder| {
             let number = holder.number.0;
             is_same_name(&holder.name, &person.name)
@@ -57,12 +57,12 @@ pub fn assign(
         });
         let number = person
             .number
-            .or_else(|| first.map(|first| first.saturating_add(offset)))
+            .or_else(|| first_number.map(|first_number| first_number.saturating_add(offset)))
             .or_else(|| current_card.map(|holder| holder.number.0))
-            .or_else(|| unused.next())
-            .filter(|number| *number <= LAST_NUMBER);
+            .or_else(|| free_numbers.next())
+            .filter(|number| *number <= MAX_CARD);
         let Some(number) = number else {
-            let why = format!("no card number up to {LAST_NUMBER} is left");
+            let why = format!("no card number up to {MAX_CARD} is left");
             return Err(line_error(person.line, &why));
         };
         if !is_free(number) {
@@ -72,26 +72,26 @@ pub fn assign(
             ));
         }
         let ends = cards.holders.iter().find(|it| it.number.0 == number);
-        numbered.push(NumberedPerson {
+        new_cards.push(NumberedPerson {
             person,
             number,
             ends: ends.cloned(),
         });
     }
-    Ok(numbered)
+    Ok(new_cards)
 }
 
 /// Refuses to give a person's number to another.
-pub fn check_owners(numbered: &[NumberedPerson]) -> Result<()> {
-    let taken = numbered.iter().filter(|card| card.is_taken_over());
-    let taken: Vec<String> = taken
+pub fn check_owners(new_cards: &[NumberedPerson]) -> Result<()> {
+    let takeovers = new_cards.iter().filter(|card| card.is_taken_over());
+    let takeovers: Vec<String> = takeovers
         .filter_map(NumberedPerson::describe_replaced)
         .collect();
-    if taken.is_empty() {
+    if takeovers.is_empty() {
         return Ok(());
     }
     let what = "this list would end other people's cards; no card was made";
-    Err(ListError::new(what).why(taken).advise(
+    Err(ListError::new(what).why(takeovers).advise(
         "leave out the numbers and --first, so that new names get new numbers; \
          or give --replace to end these cards",
     ))
@@ -110,7 +110,10 @@ mod tests {
     use super::*;
 
     /// Ana has card 1 and Bo card 2. Number 3 was used by a person who is no longer known.
-    fn assigned(list: &[(&str, Option<u32>)], first: Option<u32>) -> Result<Vec<NumberedPerson>> {
+    fn assigned(
+        list: &[(&str, Option<u32>)],
+        first_number: Option<u32>,
+    ) -> Result<Vec<NumberedPerson>> {
         let holder = |number, name: &str| CardHolder {
             number: PersonNumber(number),
             name: name.to_owned(),
@@ -129,7 +132,7 @@ mod tests {
                 role: Role::Operator,
                 number: *number,
             });
-        assign(people.collect(), first, &cards)
+        assign(people.collect(), first_number, &cards)
     }
 
     #[test]
@@ -148,8 +151,8 @@ mod tests {
 
     #[test]
     fn check_owners_refuses_the_number_of_another_person() {
-        for (number, first) in [(Some(1), None), (None, Some(1))] {
-            let cards = assigned(&[("Cy", number)], first).unwrap();
+        for (number, first_number) in [(Some(1), None), (None, Some(1))] {
+            let cards = assigned(&[("Cy", number)], first_number).unwrap();
             let failure = check_owners(&cards).unwrap_err().why.concat();
             assert!(failure.contains("card 1 of Ana (supervisor)"), "{failure}");
         }

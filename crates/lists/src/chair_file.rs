@@ -11,7 +11,7 @@ use crate::Warn;
 use crate::error::{ListError, Result};
 use crate::import::{self, ChairReading, Choice, Clock, ColumnKind, Columns};
 use crate::table::{
-    GuessedColumns, choices, known_columns, named_lines, problems_error, read_list,
+    GuessedColumns, describe_columns, named_lines, problems_error, read_list, with_sheet_choice,
 };
 
 /// A list of chairs whose columns are guessed.
@@ -23,29 +23,29 @@ pub struct ChairFile<'f> {
 }
 
 impl<'f> ChairFile<'f> {
-    /// Guesses the columns that are not `chosen`.
+    /// Guesses the columns that are not `overrides`.
     pub fn open(
         file: &'f Path,
         sheet: Option<&str>,
-        chosen: &[Choice],
+        overrides: &[Choice],
         warn: Warn,
     ) -> Result<Self> {
         let kinds = ColumnKind::OF_CHAIRS;
-        let table = read_list(file, sheet, ("chairs", kinds), chosen, warn)?;
+        let table = read_list(file, sheet, ("chairs", kinds), overrides, warn)?;
         let column_error = |what: String| {
             ListError::new(what)
-                .why([known_columns(&table)])
+                .why([describe_columns(&table)])
                 .advise("name the column with --column WHAT=HEADER; `tally headquarters chairs --help` lists every WHAT")
         };
-        let choices = choices(&table, sheet, chosen);
+        let choices = with_sheet_choice(&table, sheet, overrides);
         let columns = Columns::among(kinds, &table, &choices).map_err(column_error)?;
-        let has = |kind| columns.place(kind).is_some();
-        if !has(ColumnKind::Name) && !has(ColumnKind::Id) {
+        let has_column = |kind| columns.place(kind).is_some();
+        if !has_column(ColumnKind::Name) && !has_column(ColumnKind::Id) {
             return Err(column_error(
                 "no column looks like the names of the precincts".to_owned(),
             ));
         }
-        if !has(ColumnKind::Phone) {
+        if !has_column(ColumnKind::Phone) {
             return Err(column_error(
                 "no column looks like telephone numbers".to_owned(),
             ));
@@ -75,7 +75,7 @@ impl<'f> ChairFile<'f> {
                 problems_error(self.file, &problems, "nothing was loaded")
                     .advise("correct the list and run the command again")
             })?;
-        warn_of_lines(&reading, warn);
+        warn_of_skipped(&reading, warn);
         let chairs = reading.chairs;
         if chairs.is_empty() || !remove && chairs.iter().all(|chair| chair.people.is_empty()) {
             let what = format!(
@@ -91,7 +91,7 @@ impl<'f> ChairFile<'f> {
     }
 }
 
-fn warn_of_lines(reading: &ChairReading, warn: Warn) {
+fn warn_of_skipped(reading: &ChairReading, warn: Warn) {
     if !reading.left_out.is_empty() {
         let lines: Vec<String> = reading.left_out.iter().map(u64::to_string).collect();
         warn(&format!(
@@ -127,11 +127,11 @@ fn end_time(chair: &ListedChair) -> Option<Timestamp> {
 
 /// The earliest and the latest end, as they were understood.
 pub fn describe_end_times(chairs: &[ListedChair], clock: &Clock) -> Option<String> {
-    let ends = || chairs.iter().filter_map(end_time);
-    let (first, last) = (ends().min()?, ends().max()?);
-    Some(if first == last {
-        format!("at {}", clock.words(first))
+    let end_times = || chairs.iter().filter_map(end_time);
+    let (earliest, latest) = (end_times().min()?, end_times().max()?);
+    Some(if earliest == latest {
+        format!("at {}", clock.words(earliest))
     } else {
-        format!("from {} to {}", clock.words(first), clock.words(last))
+        format!("from {} to {}", clock.words(earliest), clock.words(latest))
     })
 }

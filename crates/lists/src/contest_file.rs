@@ -26,10 +26,10 @@ pub struct ContestFile<'f> {
 impl<'f> ContestFile<'f> {
     /// Reads a table with a row for each candidate.
     pub fn read(file: &'f Path, sheet: Option<&str>, warn: Warn) -> Result<Self> {
-        let read = Table::read_any(file, sheet, ContestColumns::likeness);
-        let has_several = read.as_ref().is_err_and(has_several_sheets);
-        let table = checked_list(read, file, "contests", warn).map_err(|failure| {
-            if has_several {
+        let opened = Table::read_any(file, sheet, ContestColumns::likeness);
+        let is_ambiguous = opened.as_ref().is_err_and(has_several_sheets);
+        let table = checked_list(opened, file, "contests", warn).map_err(|failure| {
+            if is_ambiguous {
                 // --sheet chooses the sheet with the precincts.
                 failure.advise("save the sheet with the contests as a file of its own")
             } else {
@@ -56,19 +56,19 @@ impl<'f> ContestFile<'f> {
     }
 
     /// Finds the columns of a list of precincts that mark contests. Refuses a further column that names contests.
-    pub(crate) fn marks(
+    pub(crate) fn find_marks(
         &self,
         table: &Table,
         columns: &mut Columns,
-        chosen: &[Choice],
+        overrides: &[Choice],
     ) -> Result<ContestMarks> {
-        let is_chosen = chosen.iter().any(|it| it.kind() == ColumnKind::Contests);
+        let is_chosen = overrides.iter().any(|it| it.kind() == ColumnKind::Contests);
         if is_chosen && columns.place(ColumnKind::Contests).is_none() {
             return Ok(ContestMarks::default());
         }
         let marks = ContestMarks::find(table, columns, &self.contests);
-        let overlooked = import::overlooked_contests(table, columns, &self.contests);
-        let Some(column) = overlooked.filter(|_| !is_chosen) else {
+        let missed_column = import::overlooked_contests(table, columns, &self.contests);
+        let Some(column) = missed_column.filter(|_| !is_chosen) else {
             return Ok(marks);
         };
         let what = format!(

@@ -25,8 +25,8 @@ impl ListError {
         self
     }
 
-    pub(crate) fn advise(mut self, now: impl Into<String>) -> Self {
-        self.now = Some(now.into());
+    pub(crate) fn advise(mut self, remedy: impl Into<String>) -> Self {
+        self.now = Some(remedy.into());
         self
     }
 }

@@ -121,8 +121,8 @@ impl FoundFileKind {
             return None;
         }
         if path.is_dir() {
-            let has = |name: &str| path.join(name).exists();
-            let is_release = has("precincts.csv") && has("counties.csv");
+            let has_file = |name: &str| path.join(name).exists();
+            let is_release = has_file("precincts.csv") && has_file("counties.csv");
             return Some(if is_release {
                 Self::Releases
             } else {
@@ -137,14 +137,14 @@ impl FoundFileKind {
             }
         };
         let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
-        let first = lines.next()?;
-        if first.starts_with("precinct-tally/roster/") {
+        let first_line = lines.next()?;
+        if first_line.starts_with("precinct-tally/roster/") {
             Some(Self::Roster)
-        } else if first.starts_with("precinct-tally/rules/") {
+        } else if first_line.starts_with("precinct-tally/rules/") {
             Some(Self::Rules)
         } else {
             let is_row = |line: &str| line.contains([',', ';', '\t']);
-            (is_row(first) || lines.take(3).any(is_row)).then_some(Self::Table)
+            (is_row(first_line) || lines.take(3).any(is_row)).then_some(Self::Table)
         }
     }
 

@@ -31,13 +31,13 @@ pub fn rules(text: &str) -> Result<Rules, LineError> {
 
 /// Why a name is refused in a new election, and what to do; `None` if it is accepted.
 pub fn fault(name: &str) -> Option<String> {
-    if let Some(first) = name
+    if let Some(first_char) = name
         .chars()
         .next()
-        .filter(|first| FORMULA_PREFIXES.contains(first))
+        .filter(|first_char| FORMULA_PREFIXES.contains(first_char))
     {
         return Some(format!(
-            "`{name}` begins with `{first}`, and spreadsheets would calculate it as a formula; begin the name with a \
+            "`{name}` begins with `{first_char}`, and spreadsheets would calculate it as a formula; begin the name with a \
              letter, a digit or a quotation mark"
         ));
     }

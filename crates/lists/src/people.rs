@@ -12,10 +12,10 @@ use crate::file_kind::ExpectedFileKind;
 use crate::{Warn, names};
 
 /// The highest number of a card.
-pub(crate) const LAST_NUMBER: u32 = 10_000;
+pub(crate) const MAX_CARD: u32 = 10_000;
 
 /// What the columns with whole, first and last names may be called.
-const WHOLE_NAMES: [&str; 3] = ["name", "full_name", "fullname"];
+const FULL_NAMES: [&str; 3] = ["name", "full_name", "fullname"];
 const FIRST_NAMES: [&str; 4] = ["first_name", "firstname", "given_name", "first"];
 const LAST_NAMES: [&str; 5] = ["last_name", "lastname", "surname", "family_name", "last"];
 
@@ -56,10 +56,7 @@ pub fn people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
         })?;
         let number = row.optional("number").filter(|number| !number.is_empty());
         let number = number.map(|number| {
-            let parsed = number
-                .parse()
-                .ok()
-                .filter(|it| (1..=LAST_NUMBER).contains(it));
+            let parsed = number.parse().ok().filter(|it| (1..=MAX_CARD).contains(it));
             parsed
                 .ok_or_else(|| line_error(line, &format!("`{number}` is not a valid card number")))
         });
@@ -87,8 +84,8 @@ pub fn people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
 fn read_table(path: &Path) -> std::result::Result<Table, TableError> {
     let read = |name: &str| Table::read(path, &[name, "role"]);
     read("name").or_else(|error| {
-        let mut others = WHOLE_NAMES.into_iter().skip(1).chain(FIRST_NAMES);
-        others.find_map(|name| read(name).ok()).ok_or(error)
+        let mut other_names = FULL_NAMES.into_iter().skip(1).chain(FIRST_NAMES);
+        other_names.find_map(|name| read(name).ok()).ok_or(error)
     })
 }
 
@@ -98,7 +95,7 @@ fn whole_name(row: Row<'_>) -> String {
         let mut cells = columns.iter().map(|column| row.text(column));
         row.unwrapped(cells.find(|cell| !cell.is_empty()).unwrap_or_default())
     };
-    let (first, name, last) = (cell(&FIRST_NAMES), cell(&WHOLE_NAMES), cell(&LAST_NAMES));
+    let (first, name, last) = (cell(&FIRST_NAMES), cell(&FULL_NAMES), cell(&LAST_NAMES));
     let name_words = words(&name);
     let lacks = |part: &str| words(part).iter().any(|word| !name_words.contains(word));
     let parts = [

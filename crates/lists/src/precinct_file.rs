@@ -11,8 +11,10 @@ use crate::error::{ListError, Result};
 use crate::import::{
     self, Choice, ColumnKind, Columns, ContestMarks, JoinRows, Night, Precinct, Problem, Reading,
 };
-use crate::repeats::Attempt;
-use crate::table::{GuessedColumns, choices, known_columns, problems_error, read_list};
+use crate::repeats::ImportAttempt;
+use crate::table::{
+    GuessedColumns, describe_columns, problems_error, read_list, with_sheet_choice,
+};
 use crate::{Warn, names};
 
 /// How many precincts or lines a message names.
@@ -30,19 +32,19 @@ pub struct PrecinctFile<'a> {
 }
 
 impl<'a> PrecinctFile<'a> {
-    /// Guesses the columns that are not `chosen`. No column with contests is left out without a word.
+    /// Guesses the columns that are not `overrides`. No column with contests is left out without a word.
     pub fn open(
         file: &'a Path,
-        (sheet, chosen): (Option<&str>, &[Choice]),
+        (sheet, overrides): (Option<&str>, &[Choice]),
         night: Night,
         contests: Option<&'a ContestFile<'a>>,
         warn: Warn,
     ) -> Result<Self> {
         let kinds = ("precincts", ColumnKind::OF_PRECINCTS);
-        let table = read_list(file, sheet, kinds, chosen, warn)?;
-        let choices = choices(&table, sheet, chosen);
+        let table = read_list(file, sheet, kinds, overrides, warn)?;
+        let choices = with_sheet_choice(&table, sheet, overrides);
         let mut columns = guess_columns(&table, night, &choices)?;
-        let contests = contests.map(|it| Ok((it, it.marks(&table, &mut columns, chosen)?)));
+        let contests = contests.map(|it| Ok((it, it.find_marks(&table, &mut columns, overrides)?)));
         let contests = contests.transpose()?;
         if contests.is_none()
             && let Some(index) = columns.remove(ColumnKind::Contests).first()
@@ -52,7 +54,7 @@ impl<'a> PrecinctFile<'a> {
                 Columns::label(&table, *index)
             ));
         }
-        if chosen.iter().all(|it| it.kind() != ColumnKind::Voters) {
+        if overrides.iter().all(|it| it.kind() != ColumnKind::Voters) {
             columns
                 .doubt_about_voters(&table)
                 .inspect(|doubt| warn(doubt));
@@ -74,11 +76,11 @@ impl<'a> PrecinctFile<'a> {
         GuessedColumns::new(&self.table, &self.columns, &kinds)
     }
 
-    /// Makes the roster and gives the precincts their sheets. Precincts of an `earlier` roster keep their ids.
+    /// Makes the roster and gives the precincts their sheets. Precincts of an `previous` roster keep their ids.
     pub fn read(
         &self,
         join: Option<JoinRows>,
-        earlier: Option<&Roster>,
+        previous: Option<&Roster>,
     ) -> Result<(Reading, Roster, ContestsAndSheets)> {
         let (file, columns, night) = (self.file, &self.columns, self.night);
         let mut reading = import::read_precincts(&self.table, columns, night, join, names::fault)
@@ -88,7 +90,7 @@ impl<'a> PrecinctFile<'a> {
             None => ContestsAndSheets::default(),
         };
         let precincts = &reading.list.precincts;
-        let roster = import::roster(precincts, night, earlier)
+        let roster = import::roster(precincts, night, previous)
             .map_err(|problems| self.roster_error(join, precincts, &problems))?;
         // Checks the names as `tally election new` will.
         names::roster(&roster.to_string()).map_err(|error| {
@@ -110,7 +112,7 @@ impl<'a> PrecinctFile<'a> {
         } else {
             lines_error(self.file, problems)
         };
-        let attempt = Attempt {
+        let attempt = ImportAttempt {
             table,
             night: self.night,
             choices: &self.choices,
@@ -132,7 +134,7 @@ impl<'a> PrecinctFile<'a> {
 fn guess_columns(table: &Table, night: Night, choices: &[Choice]) -> Result<Columns> {
     let column_error = |what: &str, remedy: &str| {
         ListError::new(what)
-            .why([known_columns(table)])
+            .why([describe_columns(table)])
             .advise(format!(
                 "{remedy}; `tally election import --help` lists every WHAT"
             ))
@@ -149,10 +151,10 @@ fn guess_columns(table: &Table, night: Night, choices: &[Choice]) -> Result<Colu
 }
 
 /// Warns of precincts that only one of the rosters has, or of codes that cannot be ids.
-pub fn warn_of_ids(earlier: Option<&Roster>, roster: &Roster, precincts: &[Precinct], warn: Warn) {
-    if let Some(earlier) = earlier {
-        warn_of_missing(earlier, roster, "no longer in the list", warn);
-        warn_of_missing(roster, earlier, "new in the list", warn);
+pub fn warn_of_ids(previous: Option<&Roster>, roster: &Roster, precincts: &[Precinct], warn: Warn) {
+    if let Some(previous) = previous {
+        warn_of_missing(previous, roster, "no longer in the list", warn);
+        warn_of_missing(roster, previous, "new in the list", warn);
     } else if let Some(cause) = import::unusable_code(precincts) {
         warn(&format!(
             "the codes alone are not used as ids ({cause}); if this list corrects an earlier one, give --keep-ids with \
@@ -168,16 +170,16 @@ fn warn_of_missing(roster: &Roster, other: &Roster, what: &str, warn: Warn) {
             .precincts()
             .filter(|unit| other.unit(&unit.id).is_none())
     };
-    let named: Vec<String> = missing()
+    let labels: Vec<String> = missing()
         .take(MAX_LISTED)
         .map(|unit| format!("{} (`{}`)", unit.name, unit.id))
         .collect();
     match missing().count() {
         0 => {}
-        1..=MAX_LISTED => warn(&format!("{what}: {}", named.join(", "))),
-        all => warn(&format!(
-            "{what}: {all} precincts, such as {}",
-            named.join(", ")
+        1..=MAX_LISTED => warn(&format!("{what}: {}", labels.join(", "))),
+        count => warn(&format!(
+            "{what}: {count} precincts, such as {}",
+            labels.join(", ")
         )),
     }
 }
@@ -192,6 +194,6 @@ fn repeated_key_error(table: &Table, columns: &Columns, problems: &[Problem]) ->
     let (key, repeats) = (columns.key(), columns.repeats(table));
     ListError::new(format!("{repeats} lines repeat the county and {key} of another line; nothing was written"))
         .why(problems.first())
-        .why([known_columns(table)])
+        .why([describe_columns(table)])
         .advise("name the columns that tell precincts apart, such as --column county=Town --column id=Ward+Precinct")
 }

@@ -8,17 +8,17 @@ use crate::import::{self, Choice, Columns, JoinRows, Night, Precinct, Separation
 use crate::names;
 
 /// The advice if no column tells the lines apart.
-const ADD_IDS: &str = "if these lines are different precincts, give each its own name, or its own code in a column `id`";
+const ADD_IDS_ADVICE: &str = "if these lines are different precincts, give each its own name, or its own code in a column `id`";
 
 /// A list with the options that it was read with.
-pub(crate) struct Attempt<'a> {
+pub(crate) struct ImportAttempt<'a> {
     pub(crate) table: &'a Table,
     pub(crate) night: Night,
     pub(crate) choices: &'a [Choice],
     pub(crate) join: Option<JoinRows>,
 }
 
-impl Attempt<'_> {
+impl ImportAttempt<'_> {
     /// The further options with which the list can be read, one on each line. `None` if there are none.
     pub(crate) fn advice(&self, columns: &Columns, precincts: &[Precinct]) -> Option<String> {
         if columns.repeats(self.table) == 0 {
@@ -28,20 +28,24 @@ impl Attempt<'_> {
         let separation_advice = separations
             .iter()
             .find_map(|it| Some((self.separation_advice(it)?, it.is_certain)));
-        let (first, join_advice) = match separation_advice {
+        let (first_line, join_advice) = match separation_advice {
             Some((line, true)) => return Some(line),
             Some((line, false)) => (line, self.join_advice()),
             None => (
-                ADD_IDS.to_owned(),
+                ADD_IDS_ADVICE.to_owned(),
                 Some(self.join_advice()).filter(|lines| !lines.is_empty())?,
             ),
         };
-        let alone = Vec::from_iter(self.without_area(columns));
-        Some([vec![first], join_advice, alone].concat().join("\n"))
+        let area_advice = Vec::from_iter(self.advice_without_area(columns));
+        Some(
+            [vec![first_line], join_advice, area_advice]
+                .concat()
+                .join("\n"),
+        )
     }
 
     /// The guess may have put an area in front of the name that is only the town of a polling place.
-    fn without_area(&self, columns: &Columns) -> Option<String> {
+    fn advice_without_area(&self, columns: &Columns) -> Option<String> {
         let kind = columns.key();
         let [_, .., key_index] = columns.places(kind) else {
             return None;
@@ -77,12 +81,12 @@ impl Attempt<'_> {
         if self.join.is_some() {
             return Vec::new();
         }
-        let once = self.roster(None, Some(JoinRows::Once));
-        let add = self.roster(None, Some(JoinRows::Add));
-        let add = add.filter(|add| once.as_ref() != Some(add));
+        let once_roster = self.roster(None, Some(JoinRows::Once));
+        let add_roster = self.roster(None, Some(JoinRows::Add));
+        let add_roster = add_roster.filter(|add_roster| once_roster.as_ref() != Some(add_roster));
         let options = [
-            (once, "repeat one precinct", JoinRows::Once),
-            (add, "are parts of one precinct", JoinRows::Add),
+            (once_roster, "repeat one precinct", JoinRows::Once),
+            (add_roster, "are parts of one precinct", JoinRows::Add),
         ];
         let lines = options.into_iter().filter_map(|(roster, case, mode)| {
             let describe = self.describe(&roster?);
@@ -93,8 +97,8 @@ impl Attempt<'_> {
         lines.collect()
     }
 
-    fn roster(&self, extra: Option<&Choice>, join: Option<JoinRows>) -> Option<Roster> {
-        let choices: Vec<Choice> = self.choices.iter().chain(extra).cloned().collect();
+    fn roster(&self, extra_choice: Option<&Choice>, join: Option<JoinRows>) -> Option<Roster> {
+        let choices: Vec<Choice> = self.choices.iter().chain(extra_choice).cloned().collect();
         let columns = Columns::guess(self.table, self.night, &choices).ok()?;
         let reading = import::read_precincts(self.table, &columns, self.night, join, names::fault);
         import::roster(&reading.ok()?.list.precincts, self.night, None).ok()

@@ -14,24 +14,26 @@ use crate::import::{Choice, ColumnKind, Columns, NamedLine, Problem};
 pub fn read_list(
     file: &Path,
     sheet: Option<&str>,
-    (what, kinds): (&str, &[ColumnKind]),
-    chosen: &[Choice],
+    (contents, kinds): (&str, &[ColumnKind]),
+    overrides: &[Choice],
     warn: Warn,
 ) -> Result<Table> {
-    let read = Table::read_any(file, sheet, |cell| Columns::likeness(kinds, cell, chosen));
-    checked_list(read, file, what, warn)
+    let opened = Table::read_any(file, sheet, |cell| {
+        Columns::likeness(kinds, cell, overrides)
+    });
+    checked_list(opened, file, contents, warn)
 }
 
-/// Explains why a list of `what` could not be read, or warns of what was left out.
+/// Explains why a list of `contents` could not be read, or warns of what was left out.
 pub fn checked_list(
-    read: std::result::Result<Table, TableError>,
+    opened: std::result::Result<Table, TableError>,
     file: &Path,
-    what: &str,
+    contents: &str,
     warn: Warn,
 ) -> Result<Table> {
-    let table = read.map_err(|error| {
+    let table = opened.map_err(|error| {
         let failure =
-            ListError::new(format!("the list of {what} cannot be read")).why(causes(&error));
+            ListError::new(format!("the list of {contents} cannot be read")).why(causes(&error));
         if has_several_sheets(&error) {
             return failure.advise(
                 "to read them as one list, such as a sheet for each county, give --sheet all; to read one of them, give --sheet NAME",
@@ -42,7 +44,7 @@ pub fn checked_list(
     table.warnings().for_each(|warning| warn(&warning));
     if table.header().is_empty() {
         let failure = ListError::new(format!("`{}` is empty", file.display()));
-        return Err(failure.advise(format!("save the spreadsheet with the {what} again")));
+        return Err(failure.advise(format!("save the spreadsheet with the {contents} again")));
     }
     Ok(table)
 }
@@ -58,14 +60,18 @@ pub(crate) const fn has_several_sheets(error: &TableError) -> bool {
 }
 
 /// The columns that a person chose. With `--sheet all` the sheets are the counties, if no column has them.
-pub(crate) fn choices(table: &Table, sheet: Option<&str>, chosen: &[Choice]) -> Vec<Choice> {
-    let all = sheet.filter(|sheet| sheet.eq_ignore_ascii_case("all"));
-    let counties = all.and_then(|_| Choice::sheets_as_counties(table, chosen));
-    chosen.iter().cloned().chain(counties).collect()
+pub(crate) fn with_sheet_choice(
+    table: &Table,
+    sheet: Option<&str>,
+    overrides: &[Choice],
+) -> Vec<Choice> {
+    let all_sheets = sheet.filter(|sheet| sheet.eq_ignore_ascii_case("all"));
+    let counties = all_sheets.and_then(|_| Choice::sheets_as_counties(table, overrides));
+    overrides.iter().cloned().chain(counties).collect()
 }
 
 /// Says which columns `--column` can name. It shows no values, because they may be private.
-pub(crate) fn known_columns(table: &Table) -> String {
+pub(crate) fn describe_columns(table: &Table) -> String {
     let names: Vec<String> = filled_columns(table)
         .map(|index| Columns::label(table, index))
         .collect();
@@ -97,11 +103,11 @@ pub struct GuessedColumns {
 
 impl GuessedColumns {
     pub(crate) fn new(table: &Table, columns: &Columns, kinds: &[ColumnKind]) -> Self {
-        let first = table.rows().next();
+        let first_row = table.rows().next();
         let found = kinds.iter().map(|kind| {
             let indexes = columns.places(*kind).iter();
             let names: Vec<String> = indexes.map(|index| Columns::label(table, *index)).collect();
-            let cell = match first {
+            let cell = match first_row {
                 _ if names.is_empty() => return [kind.to_string(), "-".to_owned(), String::new()],
                 Some(_) if kind.is_private() => "(private)".to_owned(),
                 Some(row) => columns.text(row, *kind),
@@ -125,16 +131,16 @@ const MAX_QUOTED_CHARS: usize = 40;
 
 /// Names every line by its number, and the first ones also by their text.
 pub fn named_lines(lines: &[NamedLine]) -> String {
-    let named = lines
+    let labels = lines
         .iter()
         .take(MAX_LISTED)
         .map(|NamedLine { line, text }| {
             let start: String = text.chars().take(MAX_QUOTED_CHARS).collect();
-            let more = if start == *text { "" } else { "…" };
-            format!("line {line} ({start}{more})")
+            let ellipsis = if start == *text { "" } else { "…" };
+            format!("line {line} ({start}{ellipsis})")
         });
-    let others = lines.iter().skip(MAX_LISTED).map(|it| it.line.to_string());
-    named.chain(others).collect::<Vec<_>>().join(", ")
+    let line_numbers = lines.iter().skip(MAX_LISTED).map(|it| it.line.to_string());
+    labels.chain(line_numbers).collect::<Vec<_>>().join(", ")
 }
 
 /// The error for a list with lines that cannot be used; `consequence` says what was not done.

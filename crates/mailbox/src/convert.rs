@@ -16,7 +16,7 @@ use tempfile::TempDir;
 use super::photo::Unfit;
 
 /// The exit code of `timeout` if there is no such program.
-const NO_PROGRAM: i32 = 127;
+const NOT_FOUND_CODE: i32 = 127;
 
 /// The file with a program's error messages.
 const ERROR_FILE: &str = "errors";
@@ -37,14 +37,14 @@ pub(super) enum ExternalFormat {
 impl ExternalFormat {
     /// The kind of a file, according to its first bytes; `None` if no other program is needed or known.
     pub(super) fn detect(bytes: &[u8]) -> Option<Self> {
-        const BRANDS: [&[u8; 4]; 8] = [
+        const HEIF_BRANDS: [&[u8; 4]; 8] = [
             b"heic", b"heix", b"heim", b"heis", b"hevc", b"mif1", b"msf1", b"avif",
         ];
         if bytes.starts_with(b"%PDF") {
             return Some(Self::Pdf);
         }
         let brand = bytes.get(4..)?.strip_prefix(b"ftyp")?.get(..4)?;
-        BRANDS
+        HEIF_BRANDS
             .iter()
             .any(|known| *known == brand)
             .then_some(Self::Heif)
@@ -68,16 +68,16 @@ impl ExternalFormat {
 
     /// Converts a file to JPEG pictures, at most this many. Gives up after `time_limit`. The error completes a sentence that
     /// begins with the file's name.
-    pub(super) fn pictures(
+    pub(super) fn to_jpegs(
         self,
         bytes: &[u8],
-        pictures: usize,
+        max_pictures: usize,
         time_limit: Duration,
     ) -> Result<Vec<Vec<u8>>, String> {
         let unreadable = Unfit::Unread(self.name());
         let folder = private_folder().map_err(|_| unreadable.to_string())?;
-        let converted = self.convert(folder.path(), bytes, pictures, time_limit);
-        match converted.map_err(|_| unreadable.to_string())? {
+        let outcome = self.convert(folder.path(), bytes, max_pictures, time_limit);
+        match outcome.map_err(|_| unreadable.to_string())? {
             Some(files) if !files.is_empty() => Ok(files),
             Some(_) => {
                 let is_old = self == Self::Heif && heic_problem().is_some();
@@ -96,32 +96,32 @@ impl ExternalFormat {
         self,
         folder: &Path,
         bytes: &[u8],
-        pictures: usize,
+        max_pictures: usize,
         time_limit: Duration,
     ) -> io::Result<Option<Vec<Vec<u8>>>> {
         let (input, output) = (folder.join("in"), folder.join("out"));
         fs::write(&input, bytes)?;
-        let most_pages = pictures.to_string();
+        let max_pages = max_pictures.to_string();
         let jpeg = folder.join("out.jpg");
-        let heif = [
+        let heif_args = [
             OsStr::new("-q"),
             "90".as_ref(),
             input.as_ref(),
             jpeg.as_ref(),
         ];
-        let pdf = ["-jpeg", "-scale-to", "2600", "-l", &most_pages].map(OsStr::new);
-        let pdf = [&pdf[..], &[input.as_ref(), output.as_ref()]].concat();
+        let pdf_args = ["-jpeg", "-scale-to", "2600", "-l", &max_pages].map(OsStr::new);
+        let pdf_args = [&pdf_args[..], &[input.as_ref(), output.as_ref()]].concat();
         let run = |program, args| run(program, args, time_limit, &folder.join(ERROR_FILE));
         let is_installed = match self {
             // Newer releases of libheif call it `heif-dec`.
-            Self::Heif => run("heif-dec", &heif[..])? || run("heif-convert", &heif[..])?,
-            Self::Pdf => run("pdftoppm", &pdf[..])?,
+            Self::Heif => run("heif-dec", &heif_args[..])? || run("heif-convert", &heif_args[..])?,
+            Self::Pdf => run("pdftoppm", &pdf_args[..])?,
         };
         if !is_installed {
             return Ok(None);
         }
         let files = files_ending(folder, "jpg")?;
-        let files = files.iter().take(pictures).map(fs::read);
+        let files = files.iter().take(max_pictures).map(fs::read);
         files.collect::<io::Result<Vec<_>>>().map(Some)
     }
 }
@@ -140,15 +140,15 @@ fn run(program: &str, args: &[&OsStr], time_limit: Duration, errors: &Path) -> i
         .stdout(Stdio::null())
         .stderr(fs::File::create(errors)?)
         .status()?;
-    Ok(status.code() != Some(NO_PROGRAM))
+    Ok(status.code() != Some(NOT_FOUND_CODE))
 }
 
 /// The last error message of a program that worked in this folder.
 fn last_error(folder: &Path) -> Option<String> {
     let errors = fs::read(folder.join(ERROR_FILE)).ok()?;
     let errors = String::from_utf8_lossy(&errors);
-    let last = errors.lines().rfind(|line| !line.trim().is_empty())?;
-    let printable = last.trim().chars().filter(|it| !it.is_control());
+    let last_line = errors.lines().rfind(|line| !line.trim().is_empty())?;
+    let printable = last_line.trim().chars().filter(|it| !it.is_control());
     Some(printable.take(MAX_ERROR_CHARS).collect())
 }
 

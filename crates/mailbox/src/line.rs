@@ -1,13 +1,13 @@
 //! Cuts text from strangers to one line for an item.
 
 /// The longest line, in characters and in bytes: headquarters accepts 200 bytes.
-const MAX_LINE: (usize, usize) = (60, 180);
+const MAX_LINE_SIZE: (usize, usize) = (60, 180);
 
 /// Text from other people, on one line.
-pub(super) fn line(text: &str) -> String {
+pub(super) fn one_line(text: &str) -> String {
     let words: Vec<&str> = text.split_whitespace().collect();
     let text = words.join(" ");
-    let (characters, bytes) = MAX_LINE;
+    let (characters, bytes) = MAX_LINE_SIZE;
     let end = text.char_indices().nth(characters);
     let end = end.map_or(text.len(), |(end, _)| end);
     let end = end.min(text.floor_char_boundary(bytes));

@@ -10,7 +10,7 @@ use mail_parser::{Message, MessageParser, MessagePart, MimeHeaders as _, PartTyp
 use merkle::sha256;
 use note::b64;
 
-use super::line::line;
+use super::line::one_line;
 use super::pictures::Pictures;
 
 /// The most remarks on one item.
@@ -73,8 +73,8 @@ pub(super) fn parse_message(raw: &[u8]) -> (Taken, String) {
             address.unwrap_or_default()
         )
     });
-    taken.mail.sender = line(&sender.unwrap_or_default());
-    taken.mail.subject = line(message.subject().unwrap_or_default());
+    taken.mail.sender = one_line(&sender.unwrap_or_default());
+    taken.mail.subject = one_line(message.subject().unwrap_or_default());
     let text = message.body_text(0).unwrap_or_default();
     let (text, _) = text.split_at(text.floor_char_boundary(MAX_DISPLAYED_BYTES));
     text.trim().clone_into(&mut taken.mail.text);
@@ -123,12 +123,12 @@ impl Taken {
 fn collect_part(
     part: &MessagePart<'_>,
     pictures: &mut Pictures,
-    remaining: &mut usize,
+    text_budget: &mut usize,
     search_text: &mut Vec<String>,
 ) {
-    let name = line(part.attachment_name().unwrap_or("an attachment"));
+    let name = one_line(part.attachment_name().unwrap_or("an attachment"));
     let text = match &part.body {
-        PartType::Text(_) | PartType::Html(_) if *remaining == 0 => return,
+        PartType::Text(_) | PartType::Html(_) if *text_budget == 0 => return,
         PartType::Text(text) => text.to_string(),
         PartType::Html(page) => html_to_text(page),
         PartType::Binary(bytes) | PartType::InlineBinary(bytes) => {
@@ -137,7 +137,7 @@ fn collect_part(
         }
         PartType::Message(_) | PartType::Multipart(_) => return,
     };
-    *remaining = remaining.saturating_sub(text.len());
+    *text_budget = text_budget.saturating_sub(text.len());
     search_text.push(text);
 }
 
@@ -149,18 +149,20 @@ pub(super) fn guess_unit(text: &str, roster: &Roster) -> Option<String> {
         let names = [unit.id.as_str(), &unit.name];
         names.map(|name| (uppercase_words(name), &unit.id))
     });
-    let named: Vec<_> = names
+    let mentions: Vec<_> = names
         .filter(|(name, _)| name.len() > 2 && text.contains(name))
         .collect();
     // "Ames" is a part of "Ames 3", which is more precise.
-    let is_part = |name: &String| {
-        let mut longer = named.iter().filter(|(other, _)| other.len() > name.len());
+    let is_in_longer_name = |name: &String| {
+        let mut longer = mentions
+            .iter()
+            .filter(|(other, _)| other.len() > name.len());
         longer.any(|(other, _)| other.contains(name))
     };
-    let mut units = named.iter().filter(|(name, _)| !is_part(name));
-    let (_, first) = units.next()?;
-    let is_unique = units.all(|(_, unit)| unit == first);
-    is_unique.then(|| first.to_string())
+    let mut units = mentions.iter().filter(|(name, _)| !is_in_longer_name(name));
+    let (_, first_unit) = units.next()?;
+    let is_unique = units.all(|(_, unit)| unit == first_unit);
+    is_unique.then(|| first_unit.to_string())
 }
 
 /// The words of a text in capitals, with a space before and after each.

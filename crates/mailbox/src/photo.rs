@@ -11,10 +11,10 @@ use image::{DynamicImage, ImageDecoder as _, ImageError, ImageReader, Limits, Rg
 pub const MEDIA_TYPE: &str = "image/jpeg";
 
 /// The longer side, in pixels. Handwritten digits on a whole sheet are then 40 pixels high.
-const LONGER_SIDE: u32 = 2_600;
+const MAX_SIDE: u32 = 2_600;
 
 /// The JPEG quality, out of 100. Below this, the edges of digits begin to blur.
-const QUALITY: u8 = 82;
+const JPEG_QUALITY: u8 = 82;
 
 /// No phone's camera has more pixels.
 const MAX_PIXELS: u64 = 220_000_000;
@@ -51,13 +51,13 @@ pub enum Unfit {
     NeedsProgram(&'static str, &'static str),
 }
 
-const HEIC: &str = "an HEIC picture of an iPhone, which few programs can read";
+const HEIC_DESCRIPTION: &str = "an HEIC picture of an iPhone, which few programs can read";
 
 /// The first bytes of files that people send instead of photographs.
 const OTHER_FILE_SIGNATURES: [(usize, &[u8], &str); 8] = [
     (0, b"%PDF", "a PDF"),
-    (4, b"ftyphei", HEIC),
-    (4, b"ftypmif1", HEIC),
+    (4, b"ftyphei", HEIC_DESCRIPTION),
+    (4, b"ftypmif1", HEIC_DESCRIPTION),
     (
         4,
         b"ftypavif",
@@ -74,25 +74,25 @@ const OTHER_FILE_SIGNATURES: [(usize, &[u8], &str); 8] = [
 ];
 
 /// A picture's width and height according to its header; `None` if the header cannot be read.
-pub(super) fn size(bytes: &[u8]) -> Option<(u32, u32)> {
+pub(super) fn dimensions(bytes: &[u8]) -> Option<(u32, u32)> {
     let reader = ImageReader::new(Cursor::new(bytes)).with_guessed_format();
     reader.ok()?.into_dimensions().ok()
 }
 
 /// The photograph in these bytes, as a JPEG file.
 pub fn upright(bytes: &[u8]) -> Result<Vec<u8>, Unfit> {
-    with_smallest_side(bytes, SMALLEST_SIDE)
+    upright_with_min_side(bytes, SMALLEST_SIDE)
 }
 
 /// The same for pictures whose shorter side has at least this many pixels.
-pub(super) fn with_smallest_side(bytes: &[u8], smallest: u32) -> Result<Vec<u8>, Unfit> {
-    convert(bytes, smallest, |image| image)
+pub(super) fn upright_with_min_side(bytes: &[u8], min_side: u32) -> Result<Vec<u8>, Unfit> {
+    to_jpeg(bytes, min_side, |image| image)
 }
 
 /// As [`upright`], for a copy on which names are covered. Every pixel that is not opaque becomes black, because an
 /// eraser leaves the colours in the file and only hides them.
 pub fn covered(bytes: &[u8]) -> Result<Vec<u8>, Unfit> {
-    convert(bytes, SMALLEST_SIDE, |image| {
+    to_jpeg(bytes, SMALLEST_SIDE, |image| {
         if !image.has_alpha() {
             return image;
         }
@@ -110,25 +110,27 @@ pub fn covered(bytes: &[u8]) -> Result<Vec<u8>, Unfit> {
 /// Whether two results of this module show the same. Saving a picture again or in another size changes a small copy of
 /// it by a few of its 256 shades; covering a name changes it by many.
 pub fn look_alike(one: &[u8], other: &[u8]) -> bool {
-    const SIDE: u32 = 200;
-    const SHADES: u8 = 12;
-    let small = |jpeg| {
+    const THUMBNAIL_SIDE: u32 = 200;
+    const MAX_SHADE_CHANGE: u8 = 12;
+    let thumbnail = |jpeg| {
         let image = image::load_from_memory(jpeg).ok()?;
         Some(
             image
-                .resize_exact(SIDE, SIDE, FilterType::Triangle)
+                .resize_exact(THUMBNAIL_SIDE, THUMBNAIL_SIDE, FilterType::Triangle)
                 .into_rgb8(),
         )
     };
-    small(one).zip(small(other)).is_some_and(|(one, other)| {
-        let mut pairs = one.iter().zip(other.iter());
-        pairs.all(|(one, other)| one.abs_diff(*other) <= SHADES)
-    })
+    thumbnail(one)
+        .zip(thumbnail(other))
+        .is_some_and(|(one, other)| {
+            let mut pairs = one.iter().zip(other.iter());
+            pairs.all(|(one, other)| one.abs_diff(*other) <= MAX_SHADE_CHANGE)
+        })
 }
 
-fn convert(
+fn to_jpeg(
     bytes: &[u8],
-    smallest: u32,
+    min_side: u32,
     preprocess: fn(DynamicImage) -> DynamicImage,
 ) -> Result<Vec<u8>, Unfit> {
     let reader = ImageReader::new(Cursor::new(bytes)).with_guessed_format();
@@ -144,7 +146,7 @@ fn convert(
     if u64::from(width).saturating_mul(u64::from(height)) > MAX_PIXELS {
         return Err(Unfit::TooLarge);
     }
-    if width.min(height) < smallest {
+    if width.min(height) < min_side {
         return Err(Unfit::TooSmall);
     }
     // If the orientation cannot be read, the picture is not turned; the person who reads the sheet can
@@ -152,16 +154,16 @@ fn convert(
     let orientation = decoder.orientation();
     let mut image =
         preprocess(DynamicImage::from_decoder(decoder).map_err(|error| to_unfit(&error))?);
-    if width.max(height) > LONGER_SIDE {
-        image = image.resize(LONGER_SIDE, LONGER_SIDE, FilterType::Triangle);
+    if width.max(height) > MAX_SIDE {
+        image = image.resize(MAX_SIDE, MAX_SIDE, FilterType::Triangle);
     }
     if let Ok(orientation) = orientation {
         image.apply_orientation(orientation);
     }
     let mut jpeg = Vec::new();
-    let encoder = JpegEncoder::new_with_quality(&mut jpeg, QUALITY);
-    let written = image.to_rgb8().write_with_encoder(encoder);
-    written.map_err(|error| to_unfit(&error))?;
+    let encoder = JpegEncoder::new_with_quality(&mut jpeg, JPEG_QUALITY);
+    let outcome = image.to_rgb8().write_with_encoder(encoder);
+    outcome.map_err(|error| to_unfit(&error))?;
     Ok(jpeg)
 }
 
@@ -285,7 +287,7 @@ mod tests {
         let large = saved(&picture(width, height), ImageFormat::Jpeg);
         let shown = upright(&large).unwrap();
         let image = image::load_from_memory(&shown).unwrap();
-        assert_eq!(image.width(), LONGER_SIDE);
+        assert_eq!(image.width(), MAX_SIDE);
         assert!(shown.len() < 1 << 20, "{}", shown.len());
     }
 
@@ -319,8 +321,8 @@ mod tests {
         ] {
             assert_eq!(upright(bytes), Err(expected));
         }
-        let small = saved(&picture(120, 40), ImageFormat::Png);
-        assert_eq!(upright(&small), Err(Unfit::TooSmall));
+        let thumbnail = saved(&picture(120, 40), ImageFormat::Png);
+        assert_eq!(upright(&thumbnail), Err(Unfit::TooSmall));
         let whole = saved(&picture(800, 600), ImageFormat::Png);
         assert_eq!(upright(&whole[..whole.len() / 2]), Err(Unfit::Broken));
     }

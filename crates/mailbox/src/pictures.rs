@@ -11,8 +11,10 @@ use std::time::{Duration, Instant};
 use headquarters::MailedImage;
 
 use super::convert::ExternalFormat;
-use super::line::line;
-use super::photo::{MEDIA_TYPE, SMALLEST_SIDE, Unfit, other_file_kind, size, with_smallest_side};
+use super::line::one_line;
+use super::photo::{
+    MEDIA_TYPE, SMALLEST_SIDE, Unfit, dimensions, other_file_kind, upright_with_min_side,
+};
 use super::tnef;
 
 /// The most photographs that one item shows; for more, people open the message.
@@ -31,7 +33,7 @@ const MAX_ICON_SIDE: u32 = 100;
 /// The pictures of a message, before it is decided which are shown.
 #[derive(Debug)]
 pub(super) struct Pictures {
-    found: Vec<Picture>,
+    candidates: Vec<Picture>,
     /// One sentence for each file that is not shown, with the reason.
     remarks: Vec<String>,
     started: Instant,
@@ -58,7 +60,7 @@ impl Picture {
 impl Pictures {
     pub(super) fn new() -> Self {
         Self {
-            found: Vec::new(),
+            candidates: Vec::new(),
             remarks: Vec::new(),
             started: Instant::now(),
         }
@@ -68,12 +70,12 @@ impl Pictures {
     pub(super) fn add(&mut self, name: &str, bytes: &[u8]) {
         match tnef::attachments(bytes) {
             None => self.add_file(name, bytes),
-            Some(packed) if packed.is_empty() => self.remarks.push(format!(
+            Some(attachments) if attachments.is_empty() => self.remarks.push(format!(
                 "“{name}” comes from Outlook and contains no photograph; ask the sender to send the photographs again, as attachments"
             )),
-            Some(packed) => {
-                for attachment in packed {
-                    self.add_file(&line(&attachment.name), attachment.bytes);
+            Some(attachments) => {
+                for attachment in attachments {
+                    self.add_file(&one_line(&attachment.name), attachment.bytes);
                 }
             }
         }
@@ -81,19 +83,19 @@ impl Pictures {
 
     fn add_file(&mut self, name: &str, bytes: &[u8]) {
         let Some(format) = ExternalFormat::detect(bytes) else {
-            return match size(bytes) {
+            return match dimensions(bytes) {
                 Some(size) => self.add_picture(name, bytes.to_vec(), size),
-                None => self.cannot_show(name, &other_file_kind(bytes)),
+                None => self.note_unshowable(name, &other_file_kind(bytes)),
             };
         };
         let time_left = CONVERT_TIMEOUT.saturating_sub(self.started.elapsed());
         // One more than is shown, so that people learn that there are more.
-        let pictures = MAX_IMAGES.saturating_add(1);
-        match format.pictures(bytes, pictures, time_left) {
-            Err(unfit) => self.cannot_show(name, &unfit),
+        let max_pictures = MAX_IMAGES.saturating_add(1);
+        match format.to_jpegs(bytes, max_pictures, time_left) {
+            Err(reason) => self.note_unshowable(name, &reason),
             Ok(pictures) => {
                 for picture in pictures {
-                    let size = size(&picture).unwrap_or_default();
+                    let size = dimensions(&picture).unwrap_or_default();
                     self.add_picture(name, picture, size);
                 }
             }
@@ -101,9 +103,9 @@ impl Pictures {
     }
 
     fn add_picture(&mut self, name: &str, bytes: Vec<u8>, (width, height): (u32, u32)) {
-        let is_known = self.found.iter().any(|picture| picture.bytes == bytes);
+        let is_known = self.candidates.iter().any(|picture| picture.bytes == bytes);
         if width.max(height) >= MAX_ICON_SIDE && !is_known {
-            self.found.push(Picture {
+            self.candidates.push(Picture {
                 name: name.to_owned(),
                 bytes,
                 width,
@@ -112,48 +114,48 @@ impl Pictures {
         }
     }
 
-    fn cannot_show(&mut self, name: &str, unfit: &impl std::fmt::Display) {
+    fn note_unshowable(&mut self, name: &str, reason: &impl std::fmt::Display) {
         self.remarks.push(format!(
-            "“{name}” {unfit}; open it in the mailbox, or ask the sender for a photograph"
+            "“{name}” {reason}; open it in the mailbox, or ask the sender for a photograph"
         ));
     }
 
     /// The pictures that are shown, as JPEG files, and the remarks on the others. Small pictures are
     /// shown only if there are no others, because then they are what the sender meant.
     pub(super) fn select(mut self) -> (Vec<(MailedImage, Vec<u8>)>, Vec<String>) {
-        let (small, large): (Vec<Picture>, Vec<Picture>) = std::mem::take(&mut self.found)
+        let (small, large): (Vec<Picture>, Vec<Picture>) = std::mem::take(&mut self.candidates)
             .into_iter()
             .partition(Picture::is_small);
-        let (candidates, left_out) = if large.is_empty() {
+        let (eligible, left_out) = if large.is_empty() {
             (small, Vec::new())
         } else {
             (large, small)
         };
-        self.leave_out(&left_out, "they are small");
+        self.note_left_out(&left_out, "they are small");
         // The largest are shown; of equal ones, the first.
-        let mut largest: Vec<_> = candidates.into_iter().enumerate().collect();
+        let mut largest: Vec<_> = eligible.into_iter().enumerate().collect();
         largest.sort_by_key(|(_, picture)| Reverse(picture.pixels()));
         let left_out = largest.split_off(MAX_IMAGES.min(largest.len()));
         let in_order = |part| BTreeMap::from_iter(part).into_values().collect::<Vec<_>>();
         let why = format!("there are more than {MAX_IMAGES} photographs");
-        self.leave_out(&in_order(left_out), &why);
+        self.note_left_out(&in_order(left_out), &why);
         let (mut images, mut pixels) = (Vec::new(), 0_u64);
         for picture in in_order(largest) {
             pixels = pixels.saturating_add(picture.pixels());
-            let unpacked = if pixels > MAX_PIXELS {
+            let jpeg = if pixels > MAX_PIXELS {
                 Err(Unfit::TooLarge)
             } else {
-                with_smallest_side(&picture.bytes, 1)
+                upright_with_min_side(&picture.bytes, 1)
             };
-            match unpacked {
+            match jpeg {
                 Ok(image) => images.push((MailedImage::of(MEDIA_TYPE, &image), image)),
-                Err(unfit) => self.cannot_show(&picture.name, &unfit),
+                Err(reason) => self.note_unshowable(&picture.name, &reason),
             }
         }
         (images, self.remarks)
     }
 
-    fn leave_out(&mut self, pictures: &[Picture], why: &str) {
+    fn note_left_out(&mut self, pictures: &[Picture], why: &str) {
         if !pictures.is_empty() {
             let names = pictures.iter().take(MAX_IMAGES);
             let names: Vec<String> = names.map(|picture| format!("“{}”", picture.name)).collect();

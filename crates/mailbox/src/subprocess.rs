@@ -65,15 +65,15 @@ async fn run_reader(
         .kill_on_drop(true)
         .spawn()?;
     let mut input = reader.stdin.take();
-    let feeding = async {
+    let write_input = async {
         if let Some(input) = &mut input {
             // A reader that has ended does not accept the rest.
             let _ = input.write_all(raw).await;
         }
         drop(input.take());
     };
-    let reading = async { tokio::join!(feeding, reader.wait_with_output()).1 };
-    let taken = match timeout(time_limit, reading).await {
+    let wait_for_output = async { tokio::join!(write_input, reader.wait_with_output()).1 };
+    let taken = match timeout(time_limit, wait_for_output).await {
         Ok(output) => {
             let output = output?;
             if was_terminated(output.status) {
@@ -115,9 +115,9 @@ fn parse_output(output: &[u8]) -> Option<(Taken, String)> {
     rest = rest.strip_prefix(b"\n")?;
     let mut images = Vec::with_capacity(mail.images.len());
     for entry in &mail.images {
-        let (image, others) = rest.split_at_checked(usize::try_from(entry.bytes).ok()?)?;
+        let (image, later_images) = rest.split_at_checked(usize::try_from(entry.bytes).ok()?)?;
         images.push(image.to_vec());
-        rest = others;
+        rest = later_images;
     }
     Some((Taken { mail, images }, words))
 }
@@ -126,9 +126,9 @@ fn parse_output(output: &[u8]) -> Option<(Taken, String)> {
 /// not the message's fault.
 fn was_terminated(status: ExitStatus) -> bool {
     use std::os::unix::process::ExitStatusExt as _;
-    const INTERRUPT: i32 = 2;
-    const TERMINATE: i32 = 15;
-    matches!(status.signal(), Some(INTERRUPT | TERMINATE))
+    const SIGINT: i32 = 2;
+    const SIGTERM: i32 = 15;
+    matches!(status.signal(), Some(SIGINT | SIGTERM))
 }
 
 #[cfg(test)]

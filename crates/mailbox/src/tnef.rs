@@ -12,8 +12,8 @@ const SIGNATURE: [u8; 4] = [0x78, 0x9f, 0x3e, 0x22];
 
 /// Attributes: an attachment begins, its contents, its name.
 const ATTACHMENT_START: u16 = 0x9002;
-const CONTENTS: u16 = 0x800f;
-const NAME: u16 = 0x8010;
+const ATTACHMENT_DATA: u16 = 0x800f;
+const ATTACHMENT_NAME: u16 = 0x8010;
 
 /// An attachment.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -25,12 +25,12 @@ pub(super) struct Attachment<'b> {
 /// The attachments in such a file, as far as it is complete; `None` if it is another file.
 pub(super) fn attachments(file: &[u8]) -> Option<Vec<Attachment<'_>>> {
     let (_key, mut rest) = file.strip_prefix(&SIGNATURE)?.split_at_checked(2)?;
-    let mut found: Vec<Attachment<'_>> = Vec::new();
-    while let Some((id, data, next)) = attribute(rest) {
-        match (id, found.last_mut()) {
-            (ATTACHMENT_START, _) => found.push(Attachment::default()),
-            (CONTENTS, Some(attachment)) => attachment.bytes = data,
-            (NAME, Some(attachment)) => {
+    let mut attachments: Vec<Attachment<'_>> = Vec::new();
+    while let Some((id, data, next)) = next_attribute(rest) {
+        match (id, attachments.last_mut()) {
+            (ATTACHMENT_START, _) => attachments.push(Attachment::default()),
+            (ATTACHMENT_DATA, Some(attachment)) => attachment.bytes = data,
+            (ATTACHMENT_NAME, Some(attachment)) => {
                 let name = String::from_utf8_lossy(data);
                 name.trim_end_matches('\0').clone_into(&mut attachment.name);
             }
@@ -38,12 +38,12 @@ pub(super) fn attachments(file: &[u8]) -> Option<Vec<Attachment<'_>>> {
         }
         rest = next;
     }
-    found.retain(|attachment| !attachment.bytes.is_empty());
-    Some(found)
+    attachments.retain(|attachment| !attachment.bytes.is_empty());
+    Some(attachments)
 }
 
 /// The next attribute's id and data, and what follows it.
-fn attribute(rest: &[u8]) -> Option<(u16, &[u8], &[u8])> {
+fn next_attribute(rest: &[u8]) -> Option<(u16, &[u8], &[u8])> {
     let (head, rest) = rest.split_first_chunk::<9>()?;
     let [_level, id, id_high, _, _, length @ ..] = *head;
     let length = usize::try_from(u32::from_le_bytes(length)).ok()?;
@@ -72,8 +72,8 @@ pub(super) mod tests {
         write(1, 0x9006, &[0, 0, 1, 0]);
         for (name, bytes) in attachments {
             write(2, ATTACHMENT_START, &[1, 0]);
-            write(2, NAME, format!("{name}\0").as_bytes());
-            write(2, CONTENTS, bytes);
+            write(2, ATTACHMENT_NAME, format!("{name}\0").as_bytes());
+            write(2, ATTACHMENT_DATA, bytes);
         }
         file
     }

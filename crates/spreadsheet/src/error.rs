@@ -348,10 +348,10 @@ impl Wrong {
 
 /// Whether a number is written with an exponent.
 pub fn has_exponent(text: &str) -> bool {
-    let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     text.split_once(['e', 'E'])
         .is_some_and(|(number, exponent)| {
-            digits(&number.replacen(['.', ','], "", 1))
-                && digits(exponent.trim_start_matches(['+', '-']))
+            is_digits(&number.replacen(['.', ','], "", 1))
+                && is_digits(exponent.trim_start_matches(['+', '-']))
         })
 }

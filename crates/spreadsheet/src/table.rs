@@ -182,12 +182,12 @@ impl Table {
     /// values after the last name are a column without a name only if the header has separators for them.
     fn check_length(&self, row: &Record, header: &Record) -> Result<(), TableError> {
         let named = self.columns.get(..header.width()).unwrap_or_default();
-        if let Some(missing) = named.get(row.cells.len()) {
-            return Err(self.field_error(row.line, missing, Wrong::RowTooShort));
+        if let Some(missing_column) = named.get(row.cells.len()) {
+            return Err(self.field_error(row.line, missing_column, Wrong::RowTooShort));
         }
         if row.width() > named.len() && row.cells.len() > header.cells.len() {
-            let last = named.last().map_or("", String::as_str);
-            return Err(self.field_error(row.line, last, Wrong::RowTooLong));
+            let last_column = named.last().map_or("", String::as_str);
+            return Err(self.field_error(row.line, last_column, Wrong::RowTooLong));
         }
         Ok(())
     }
@@ -195,8 +195,8 @@ impl Table {
     /// What was left out of the file: other sheets, and lines above the header. Also what is read differently from how a
     /// spreadsheet shows it: hidden rows and columns, formulas without a value, and numbers without their format.
     pub fn warnings(&self) -> impl Iterator<Item = String> {
-        let of_source = self.source.warnings().iter();
-        of_source
+        let source_warnings = self.source.warnings().iter();
+        source_warnings
             .map(|warning| format!("`{}`: {warning}", self.file))
             .chain(self.skipped.as_ref().map(ToString::to_string))
     }
@@ -221,16 +221,16 @@ impl Table {
         if self.rows.is_empty() {
             return self;
         }
-        let mut above = String::new();
-        for (name, below) in self.header.iter_mut().zip(self.rows.remove(0).cells) {
-            if below.is_empty() {
-                above.clear();
+        let mut upper_name = String::new();
+        for (name, lower_name) in self.header.iter_mut().zip(self.rows.remove(0).cells) {
+            if lower_name.is_empty() {
+                upper_name.clear();
                 continue;
             }
             if !name.is_empty() {
-                above.clone_from(name);
+                upper_name.clone_from(name);
             }
-            *name = one_line(&format!("{above} {below}"));
+            *name = one_line(&format!("{upper_name} {lower_name}"));
         }
         self.columns = self.header.iter().map(|name| normalize(name)).collect();
         self
@@ -240,8 +240,8 @@ impl Table {
     /// and no points. If the column contains both, the commas are errors.
     #[must_use]
     pub fn with_decimals_in(mut self, field: &str) -> Self {
-        let has = |character| self.rows().any(|row| row.text(field).contains(character));
-        if has(',') && !has('.') {
+        let has_char = |character| self.rows().any(|row| row.text(field).contains(character));
+        if has_char(',') && !has_char('.') {
             self.decimal_mark = DecimalMark::Comma;
         }
         self
@@ -312,14 +312,14 @@ fn field_error(file: &str, line: u64, field: &str, wrong: Wrong) -> TableError {
 
 /// Names the field that contains the invalid UTF-8, if the rest of the file can be read.
 fn not_utf8(file: &str, bytes: &[u8], line: u64, spec: HeaderSpec<'_>) -> TableError {
-    let lossy = text::decode(String::from_utf8_lossy(bytes).as_bytes());
-    let table = lossy
+    let lossy_text = text::decode(String::from_utf8_lossy(bytes).as_bytes());
+    let table = lossy_text
         .ok()
         .and_then(|text| Table::parse(file, &text, spec).ok());
-    let damaged = |cell: &String| cell.contains(char::REPLACEMENT_CHARACTER);
+    let is_damaged = |cell: &String| cell.contains(char::REPLACEMENT_CHARACTER);
     let field = table.as_ref().and_then(|table| {
         let Record { cells, .. } = table.rows.iter().find(|row| row.line == line)?;
-        table.columns.get(cells.iter().position(damaged)?)
+        table.columns.get(cells.iter().position(is_damaged)?)
     });
     field_error(file, line, field.map_or("", String::as_str), Wrong::NotText)
 }
@@ -366,13 +366,14 @@ impl<'a> Row<'a> {
 
     /// A count, as [`whole_digits`] reads it.
     pub fn count(self, field: &str) -> Result<u64, TableError> {
-        count(self.text(field), self.table.decimal_mark).map_err(|wrong| self.wrong(field, wrong))
+        parse_count(self.text(field), self.table.decimal_mark)
+            .map_err(|wrong| self.wrong(field, wrong))
     }
 
     /// The count in the column with this index, with the decimal mark that the file's separator implies.
     pub fn count_at(self, column: usize) -> Result<u64, Wrong> {
         let mark = self.implied_decimal_mark().unwrap_or_default();
-        count(self.cell(column), mark)
+        parse_count(self.cell(column), mark)
     }
 
     /// A decimal number with a point, even if the file uses commas.
@@ -390,11 +391,11 @@ impl<'a> Row<'a> {
         self.parse(field, name, Wrong::NotAName)
     }
 
-    /// A number of delegates that is at least `least`.
-    pub fn delegates(self, field: &str, least: u64) -> Result<Delegates, TableError> {
+    /// A number of delegates that is at least `minimum`.
+    pub fn delegates(self, field: &str, minimum: u64) -> Result<Delegates, TableError> {
         let number = self.count(field)?;
         Delegates::new(number)
-            .filter(|_| number >= least)
+            .filter(|_| number >= minimum)
             .ok_or_else(|| self.wrong(field, Wrong::NotDelegates(self.text(field).to_owned())))
     }
 
@@ -417,7 +418,7 @@ impl<'a> Row<'a> {
 }
 
 /// Reads a count. Leading zeros are accepted, because spreadsheets write them.
-fn count(text: &str, mark: DecimalMark) -> Result<u64, Wrong> {
+fn parse_count(text: &str, mark: DecimalMark) -> Result<u64, Wrong> {
     let unsigned = text.strip_prefix(['-', '\u{2212}']);
     if unsigned.is_some_and(|text| whole_digits(text, mark).is_some()) {
         return Err(Wrong::Negative(text.to_owned()));

@@ -72,7 +72,7 @@ impl Contest {
 
     /// The roster that these rules need.
     pub(crate) fn roster(self, geography: &Geography, random: &mut Random) -> Roster {
-        let Geography { roster, sizes } = geography;
+        let Geography { roster, attendance } = geography;
         let (mut counties, mut units): (Vec<County>, Vec<Unit>) = (
             roster.counties().cloned().collect(),
             roster.units().cloned().collect(),
@@ -85,7 +85,7 @@ impl Contest {
                     county.worth = CountyWorth::Votes;
                 }
                 for unit in &mut units {
-                    let people = sizes.get(&unit.id).map_or(0, |people| people.get());
+                    let people = attendance.get(&unit.id).map_or(0, |people| people.get());
                     let voters = people * random.between(5, 12) + 20;
                     if let Kind::Precinct { size, .. } = &mut unit.kind {
                         *size = (!random.chance(20)).then_some(voters);
@@ -97,7 +97,7 @@ impl Contest {
     }
 
     /// A sheet that follows the rules.
-    pub(crate) fn fill(
+    pub(crate) fn make_worksheet(
         self,
         random: &mut Random,
         rules: &Rules,
@@ -134,7 +134,7 @@ fn split_largest_county(counties: &mut Vec<County>, units: &mut [Unit]) {
         return;
     };
     let id = format!("{}-2", largest.id);
-    let second = County {
+    let second_half = County {
         id: CountyId::parse(&id).expect("a short token"),
         district: DistrictId::parse("2").ok(),
         ..largest.clone()
@@ -143,10 +143,10 @@ fn split_largest_county(counties: &mut Vec<County>, units: &mut [Unit]) {
         if let Kind::Precinct { county, .. } = &mut unit.kind
             && *county == largest.id
         {
-            *county = second.id.clone();
+            *county = second_half.id.clone();
         }
     }
-    counties.push(second);
+    counties.push(second_half);
 }
 
 fn column(id: &str) -> ColumnId {

@@ -27,14 +27,14 @@ pub(crate) fn has_contests(folder: &Path) -> bool {
 
 /// Reads a folder with contests. The count has one state.
 pub(crate) fn read(folder: &Path) -> Result<NightCount, ReleaseError> {
-    let read = |name, columns: &[&str]| Table::read(&table_in(folder, name), columns);
-    let contests = contests(&read("contests", &["contest", "name", "candidate"])?)?;
-    let precincts = read("precincts", &["county", "precinct_id", "precinct"])?;
+    let read_table = |name, columns: &[&str]| Table::read(&table_in(folder, name), columns);
+    let contests = contests(&read_table("contests", &["contest", "name", "candidate"])?)?;
+    let precincts = read_table("precincts", &["county", "precinct_id", "precinct"])?;
     let (roster, sheets) = roster(&precincts, &contests)?;
     let turnout = table_in(folder, "turnout").exists();
     let turnout = turnout
         .then(|| {
-            read(
+            read_table(
                 "turnout",
                 &["precinct_id", "contest", "ballots", "rejected"],
             )
@@ -44,10 +44,10 @@ pub(crate) fn read(folder: &Path) -> Result<NightCount, ReleaseError> {
     let mut figures = Figures {
         rules: &rules,
         roster: &roster,
-        first: contests.first().map(|it| it.id),
+        first_contest: contests.first().map(|it| it.id),
         units: BTreeMap::new(),
     };
-    let votes = read("votes", &["precinct_id", "contest", "candidate", "votes"])?;
+    let votes = read_table("votes", &["precinct_id", "contest", "candidate", "votes"])?;
     votes.rows().try_for_each(|row| figures.add_votes(row))?;
     for row in turnout.iter().flat_map(Table::rows) {
         figures.add_turnout(row)?;
@@ -103,7 +103,8 @@ fn contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
 }
 
 fn method(row: Row<'_>) -> Result<Method, ReleaseError> {
-    let line_error = |what: &str| not_made(format!("line {} of the contests: {what}", row.line()));
+    let line_error =
+        |what: &str| build_error(format!("line {} of the contests: {what}", row.line()));
     let seats = match row.text("seats") {
         "" => 1,
         _ => u8::try_from(row.count("seats")?).unwrap_or(u8::MAX),
@@ -121,12 +122,13 @@ fn method(row: Row<'_>) -> Result<Method, ReleaseError> {
 fn delegation(row: Row<'_>) -> Result<Option<Delegation>, ReleaseError> {
     let text = Some(row.text("delegates")).filter(|it| !it.is_empty());
     let plain = text.and_then(text::without_exponent);
-    let read = plain
+    let parsed = plain
         .as_deref()
         .or(text)
         .map(|it| Delegation::default().with_parts(it, &[]));
-    read.transpose()
-        .map_err(|what| not_made(format!("line {} of the contests: {what}", row.line())))
+    parsed
+        .transpose()
+        .map_err(|what| build_error(format!("line {} of the contests: {what}", row.line())))
 }
 
 /// An id of at most `max_length` bytes for a name. It ends in a number if the name alone gives none that is free.
@@ -155,7 +157,7 @@ fn roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets),
     if indexes.iter().any(|indexes| indexes.len() < contests.len()) {
         for (indexes, number) in indexes.iter().collect::<BTreeSet<_>>().into_iter().zip(1..) {
             let id =
-                SheetId::parse(&format!("s{number}")).map_err(|it| not_made(it.to_string()))?;
+                SheetId::parse(&format!("s{number}")).map_err(|it| build_error(it.to_string()))?;
             sheets.insert(indexes.clone(), id);
         }
     }
@@ -189,20 +191,20 @@ fn roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets),
         district: None,
         name,
     });
-    let roster = Roster::new(counties, units.into_values()).map_err(not_made)?;
+    let roster = Roster::new(counties, units.into_values()).map_err(build_error)?;
     Ok((roster, sheets))
 }
 
 fn contests_of(row: Row<'_>, contests: &[ListedContest]) -> Result<BTreeSet<usize>, ReleaseError> {
-    let listed = row.text("contests");
-    if listed.is_empty() {
+    let contest_ids = row.text("contests");
+    if contest_ids.is_empty() {
         return Ok((0..contests.len()).collect());
     }
     let index = |id: &str| {
         let index = contests.iter().position(|it| it.id.as_str() == id);
         index.ok_or_else(|| row.wrong("contests", Wrong::NotAContest(id.to_owned())))
     };
-    listed.split_whitespace().map(index).collect()
+    contest_ids.split_whitespace().map(index).collect()
 }
 
 fn rules(
@@ -212,16 +214,16 @@ fn rules(
 ) -> Result<Rules, ReleaseError> {
     let has_several = contests.len() > 1;
     let (room, check) = if has_turnout {
-        let each = if has_several { "each" } else { "room" };
+        let keyword = if has_several { "each" } else { "room" };
         (
-            format!("room ballots Ballots cast\n{each} rejected Blank or rejected\n"),
+            format!("room ballots Ballots cast\n{keyword} rejected Blank or rejected\n"),
             "must votes + rejected = ballots\n",
         )
     } else {
         (String::new(), "")
     };
-    let head = "precinct-tally/rules/v1\ntitle A night that was counted before\n";
-    let mut text = format!("{head}{room}column votes Votes\nresult votes\n{check}");
+    let preamble = "precinct-tally/rules/v1\ntitle A night that was counted before\n";
+    let mut text = format!("{preamble}{room}column votes Votes\nresult votes\n{check}");
     for contest in contests {
         if has_several {
             let _ = writeln!(text, "contest {} {}", contest.id, contest.name);
@@ -238,7 +240,7 @@ fn rules(
         let indexes: Vec<&str> = indexes.map(|contest| contest.id.as_str()).collect();
         let _ = writeln!(text, "sheet {id} {}", indexes.join(" "));
     }
-    Rules::parse(&text).map_err(|error| not_made(error.to_string()))
+    Rules::parse(&text).map_err(|error| build_error(error.to_string()))
 }
 
 /// The cells that the files have given so far.
@@ -246,7 +248,7 @@ struct Figures<'a> {
     rules: &'a Rules,
     roster: &'a Roster,
     /// Rules with only this contest do not have its id.
-    first: Option<ContestId>,
+    first_contest: Option<ContestId>,
     units: BTreeMap<&'a UnitId, BTreeMap<Cell, u64>>,
 }
 
@@ -256,7 +258,7 @@ impl<'a> Figures<'a> {
         let candidate = row.name("candidate")?;
         let group = part.groups().iter().find(|group| group.name == candidate);
         let group = row.parse("candidate", |_| group, Wrong::UnknownGroup)?;
-        match self.put(row, (unit, part), "votes", Some(&group.id))? {
+        match self.store_figure(row, (unit, part), "votes", Some(&group.id))? {
             Some(_) => Err(row.wrong("candidate", Wrong::GroupTwice(candidate))),
             None => Ok(()),
         }
@@ -264,12 +266,12 @@ impl<'a> Figures<'a> {
 
     fn add_turnout(&mut self, row: Row<'_>) -> Result<(), ReleaseError> {
         let subject = self.subject(row)?;
-        if self.put(row, subject, "rejected", None)?.is_some() {
+        if self.store_figure(row, subject, "rejected", None)?.is_some() {
             let contest = row.text("contest").to_owned();
             return Err(row.wrong("contest", Wrong::GroupTwice(contest)));
         }
         let here = row.count("ballots")?;
-        match self.put(row, subject, "ballots", None)? {
+        match self.store_figure(row, subject, "ballots", None)? {
             Some(before) if before != here => {
                 let (here, before) = (here.to_string(), before.to_string());
                 Err(row.wrong("ballots", Wrong::OtherAttendance { here, before }))
@@ -285,13 +287,13 @@ impl<'a> Figures<'a> {
         let sheet = self.rules.of_unit(unit);
         let part = |id| match ContestId::parse(id)? {
             id if sheet.has_contests() => sheet.part(id).map(AsRef::as_ref),
-            id => (Some(id) == self.first).then_some(sheet),
+            id => (Some(id) == self.first_contest).then_some(sheet),
         };
         Ok((&unit.id, row.parse("contest", part, Wrong::NotOnSheet)?))
     }
 
     /// Stores the figure of a field in the column of the same name. Returns the cell's earlier figure.
-    fn put(
+    fn store_figure(
         &mut self,
         row: Row<'_>,
         (unit, part): (&'a UnitId, &Rules),
@@ -307,15 +309,15 @@ impl<'a> Figures<'a> {
 
     fn into_sheets(mut self) -> BTreeMap<UnitId, Worksheet> {
         let sheets = self.roster.units().filter_map(|unit| {
-            let stated = self.units.remove(&unit.id)?;
+            let stated_cells = self.units.remove(&unit.id)?;
             let zeros = self.rules.of_unit(unit).cells().map(|cell| (cell, 0));
-            let sheet = Worksheet::new(zeros, Vec::new()).with(stated);
+            let sheet = Worksheet::new(zeros, Vec::new()).with(stated_cells);
             Some((unit.id.clone(), sheet))
         });
         sheets.collect()
     }
 }
 
-fn not_made(what: String) -> ReleaseError {
+fn build_error(what: String) -> ReleaseError {
     ReleaseError::NotMade { what }
 }

@@ -30,7 +30,7 @@ const OPENS: UnixSeconds = UnixSeconds::new(1_580_774_400);
 const CLOSES: UnixSeconds = UnixSeconds::new(1_580_799_600);
 
 /// How many keys each role has; two of the authority's three sign.
-const ROLES: [(Role, u8); 7] = [
+const KEYS_PER_ROLE: [(Role, u8); 7] = [
     (Role::Admin, 2),
     (Role::Authority, 3),
     (Role::Observer, 2),
@@ -73,7 +73,7 @@ impl Fixture {
     pub fn new(night: Night, nodes: u64, seed: u64) -> Self {
         let election = ElectionId::parse(ELECTION).expect("a token");
         let origin = Origin::parse_election(ORIGIN).expect("an origin");
-        let keys = Keys { seed };
+        let keys = KeyDeriver { seed };
         let roll = keys.roll(&night);
         let cosigners: BTreeMap<u64, CosignerKey> = (1..=nodes)
             .map(|ordinal| (ordinal, keys.cosigner(&origin, ordinal)))
@@ -100,8 +100,8 @@ impl Fixture {
             content.receipt_policy,
             content.final_policy,
         ] = hashes;
-        content.roll.count = count(roll.line_count());
-        content.roster.count = count(night.roster.unit_count());
+        content.roll.count = to_u64(roll.line_count());
+        content.roster.count = to_u64(night.roster.unit_count());
         let text = content.text();
         let signers = (1..=2).map(|number| keys.person(Role::Authority, number).sign(&text));
         let manifest = SignedNote::assemble(&text, signers.collect()).expect("a manifest's note");
@@ -123,7 +123,7 @@ impl Fixture {
 
     /// The key of a person. For a person or unit that the election does not have, it is a stranger's key.
     pub fn key(&self, person: &Person) -> SignerKey {
-        let keys = Keys { seed: self.seed };
+        let keys = KeyDeriver { seed: self.seed };
         match person {
             Person::Of(role, number) => keys.person(*role, *number),
             Person::For(unit, slot) => keys.chair(unit, *slot),
@@ -132,7 +132,7 @@ impl Fixture {
 
     /// The log's key, which all nodes share.
     pub fn log_key(&self) -> SignerKey {
-        Keys { seed: self.seed }.log(&self.content.origin)
+        KeyDeriver { seed: self.seed }.log(&self.content.origin)
     }
 
     /// The cosigner key of a node.
@@ -142,7 +142,7 @@ impl Fixture {
 
     /// The unit's paper voucher.
     pub fn voucher(&self, unit: &UnitId) -> VoucherCode {
-        Keys { seed: self.seed }.voucher(unit)
+        KeyDeriver { seed: self.seed }.voucher(unit)
     }
 
     /// SHA-256 of the manifest's text.
@@ -173,7 +173,7 @@ impl Fixture {
         Header {
             election: self.election.clone(),
             genesis: Some(self.genesis()),
-            id: Keys { seed: self.seed }.id(label),
+            id: KeyDeriver { seed: self.seed }.id(label),
             time: SIGNED_AT,
         }
     }
@@ -234,7 +234,7 @@ impl Fixture {
     }
 }
 
-fn count(number: usize) -> u64 {
+fn to_u64(number: usize) -> u64 {
     u64::try_from(number).expect("a file's length")
 }
 
@@ -243,11 +243,11 @@ fn node_id(ordinal: u64) -> NodeId {
 }
 
 /// Derives every key and id from the seed.
-struct Keys {
+struct KeyDeriver {
     seed: u64,
 }
 
-impl Keys {
+impl KeyDeriver {
     fn bytes<const N: usize>(&self, purpose: &str) -> [u8; N] {
         Random::fork(self.seed, purpose).bytes()
     }
@@ -308,18 +308,18 @@ impl Keys {
     /// files depend on the keys in the manifest.
     fn manifest(&self, election: &ElectionId, origin: &Origin, nodes: Vec<NodeLine>) -> Manifest {
         let mut keys: Vec<PersonKey> = Vec::new();
-        for (role, count) in ROLES {
-            let of_role = (1..=count).map(|number| PersonKey {
+        for (role, count) in KEYS_PER_ROLE {
+            let role_keys = (1..=count).map(|number| PersonKey {
                 role,
                 key: self.person(role, number).verifier().clone(),
             });
-            keys.extend(of_role);
+            keys.extend(role_keys);
         }
         keys.sort_by_cached_key(|person| format!("{} {}", person.role, person.key));
         let authority = keys.iter().filter(|person| person.role == Role::Authority);
         let mut names: Vec<KeyName> = authority.map(|person| person.key.name().clone()).collect();
         names.sort();
-        let unknown = CountedFile {
+        let placeholder = CountedFile {
             count: 0,
             hash: sha256(b""),
         };
@@ -347,11 +347,11 @@ impl Keys {
             witnesses: Vec::new(),
             opens: OPENS,
             closes: CLOSES,
-            receipt_policy: unknown.hash,
-            final_policy: unknown.hash,
-            roll: unknown,
-            roster: unknown,
-            rules: unknown.hash,
+            receipt_policy: placeholder.hash,
+            final_policy: placeholder.hash,
+            roll: placeholder,
+            roster: placeholder,
+            rules: placeholder.hash,
         }
     }
 }

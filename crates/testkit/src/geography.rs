@@ -18,11 +18,11 @@ use crate::scale::Scale;
 pub(crate) struct Geography {
     pub(crate) roster: Roster,
     /// Attendance by unit.
-    pub(crate) sizes: BTreeMap<UnitId, People>,
+    pub(crate) attendance: BTreeMap<UnitId, People>,
 }
 
 /// Numbers of delegates, and how many of 1,678 precincts elected each number.
-const DELEGATES: [(u64, u64); 26] = [
+const DELEGATE_COUNTS: [(u64, u64); 26] = [
     (1, 121),
     (2, 138),
     (3, 142),
@@ -52,7 +52,7 @@ const DELEGATES: [(u64, u64); 26] = [
 ];
 
 /// The number of satellites in each pool, of 87 in total.
-const POOLS: [(&str, u64); 5] = [
+const POOL_SITES: [(&str, u64); 5] = [
     ("CD1", 12),
     ("CD2", 17),
     ("CD3", 20),
@@ -74,26 +74,26 @@ pub(crate) fn generate(seed: u64, scale: &Scale) -> Geography {
     let mut random = Random::fork(seed, "places");
     let mut counties = Vec::new();
     let mut units = Vec::new();
-    let mut sizes = BTreeMap::new();
-    let mut elects = delegates(&mut random, scale.precincts);
+    let mut attendance = BTreeMap::new();
+    let mut seats = draw_delegates(&mut random, scale.precincts);
     for (index, precincts) in county_sizes(scale).into_iter().enumerate() {
         let prefix = format!("c{:02}", index + 1);
-        let elects: Vec<u64> = elects.drain(..precincts.min(elects.len())).collect();
-        let county = county(&mut random, index, scale.counties, elects.iter().sum());
-        for (number, elect) in (1_u64..).zip(elects) {
+        let seats: Vec<u64> = seats.drain(..precincts.min(seats.len())).collect();
+        let county = make_county(&mut random, index, scale.counties, seats.iter().sum());
+        for (number, seat_count) in (1_u64..).zip(seats) {
             let unit = Unit {
                 id: UnitId::parse(&format!("{prefix}-{number:03}")).expect("a short token"),
                 kind: Kind::Precinct {
                     county: county.id.clone(),
-                    size: Some(elect),
+                    size: Some(seat_count),
                     sheet: None,
                 },
                 name: format!("{} {number}", county.name),
             };
             let (state, convention) = county.ratio();
-            let expected = elect * state * PEOPLE_PER_SDE / convention;
+            let expected = seat_count * state * PEOPLE_PER_SDE / convention;
             let attendees = (expected * random.between(600, 1400) / 1000).max(1);
-            sizes.insert(unit.id.clone(), people(attendees));
+            attendance.insert(unit.id.clone(), to_people(attendees));
             units.push(unit);
         }
         counties.push(county);
@@ -106,38 +106,38 @@ pub(crate) fn generate(seed: u64, scale: &Scale) -> Geography {
             },
             name: format!("Satellite {number}"),
         };
-        sizes.insert(unit.id.clone(), people(satellite_size(&mut random)));
+        attendance.insert(unit.id.clone(), to_people(satellite_size(&mut random)));
         units.push(unit);
     }
     let roster = Roster::new(counties, units).expect("every precinct's county was made");
-    Geography { roster, sizes }
+    Geography { roster, attendance }
 }
 
-fn count(number: u64) -> Delegates {
+fn to_delegates(number: u64) -> Delegates {
     Delegates::new(number).expect("a small number")
 }
 
-fn people(number: u64) -> People {
+fn to_people(number: u64) -> People {
     People::new(number).expect("a small number")
 }
 
 /// The numbers of delegates for `precincts` precincts, distributed as in 2020, in random order.
-fn delegates(random: &mut Random, precincts: u64) -> Vec<u64> {
-    let mut all: Vec<u64> = DELEGATES
+fn draw_delegates(random: &mut Random, precincts: u64) -> Vec<u64> {
+    let mut counts: Vec<u64> = DELEGATE_COUNTS
         .iter()
-        .flat_map(|(elect, precincts)| (0..*precincts).map(|_| *elect))
+        .flat_map(|(seat_count, precincts)| (0..*precincts).map(|_| *seat_count))
         .collect();
-    random.shuffle(&mut all);
-    let wanted = usize::try_from(precincts).expect("a night fits into memory");
-    all.into_iter().cycle().take(wanted).collect()
+    random.shuffle(&mut counts);
+    let length = usize::try_from(precincts).expect("a night fits into memory");
+    counts.into_iter().cycle().take(length).collect()
 }
 
 /// The number of precincts in each county. Each county gets two if there are enough. The others are
 /// distributed by weights that fall like 1/k, so that the largest county has about one in eleven.
 fn county_sizes(scale: &Scale) -> Vec<usize> {
     let counties = scale.counties.max(1);
-    let base = (scale.precincts / counties).min(2);
-    let rest = scale.precincts - base * counties;
+    let base_size = (scale.precincts / counties).min(2);
+    let rest = scale.precincts - base_size * counties;
     let weights: Vec<u64> = (0..counties).map(|k| 1_000_000 / (k + 3)).collect();
     let sum: u64 = weights.iter().sum();
     let mut assigned = 0;
@@ -146,12 +146,12 @@ fn county_sizes(scale: &Scale) -> Vec<usize> {
         cumulative += weight;
         let share = rest * cumulative / sum - assigned;
         assigned += share;
-        usize::try_from(base + share).expect("a night fits into memory")
+        usize::try_from(base_size + share).expect("a night fits into memory")
     });
     sizes.collect()
 }
 
-fn county(random: &mut Random, index: usize, counties: u64, convention: u64) -> County {
+fn make_county(random: &mut Random, index: usize, counties: u64, convention: u64) -> County {
     let number = u64::try_from(index).unwrap_or_default();
     let name = NAME_PREFIXES
         .iter()
@@ -171,8 +171,8 @@ fn county(random: &mut Random, index: usize, counties: u64, convention: u64) -> 
     County {
         id: CountyId::parse(&county_id(number)).expect("a short token"),
         worth: CountyWorth::Delegates {
-            convention: count(convention.max(1)),
-            state: count(state),
+            convention: to_delegates(convention.max(1)),
+            state: to_delegates(state),
         },
         district: DistrictId::parse(&(1 + number % 4).to_string()).ok(),
         name: name.unwrap_or_default(),
@@ -189,13 +189,13 @@ fn county_id(number: u64) -> String {
 
 /// The pools of `satellites` satellites, in the proportions of 2020.
 fn pools(satellites: u64) -> Vec<&'static str> {
-    let all = POOLS.iter().map(|(_, sites)| sites).sum::<u64>();
+    let total = POOL_SITES.iter().map(|(_, sites)| sites).sum::<u64>();
     let mut cumulative = 0;
     let mut assigned = 0;
     let mut pools = Vec::new();
-    for (pool, sites) in POOLS {
+    for (pool, sites) in POOL_SITES {
         cumulative += sites;
-        let share = satellites * cumulative / all - assigned;
+        let share = satellites * cumulative / total - assigned;
         assigned += share;
         pools.extend((0..share).map(|_| pool));
     }

@@ -42,28 +42,28 @@ impl Night {
         });
         self.rules = Rules::parse(&lines.collect::<String>()).expect("only names have changed");
         for report in &mut self.reports {
-            report.worksheet = renamed(&report.worksheet);
+            report.worksheet = with_invented_ids(&report.worksheet);
         }
         self
     }
 }
 
-fn renamed(sheet: &Worksheet) -> Worksheet {
+fn with_invented_ids(sheet: &Worksheet) -> Worksheet {
     let cells = sheet.cells().iter().map(|(cell, number)| {
-        let (column, group) = (cell.column, cell.group.as_ref().map(invented));
+        let (column, group) = (cell.column, cell.group.as_ref().map(invented_id));
         (Cell { column, group }, *number)
     });
     let ties = sheet.ties.iter().map(|tie| {
-        let groups = tie.groups().iter().map(invented).collect();
-        Tie::new(tie.kind(), groups, invented(tie.settled_for()), tie.by())
+        let groups = tie.groups().iter().map(invented_id).collect();
+        Tie::new(tie.kind(), groups, invented_id(tie.settled_for()), tie.by())
             .expect("only names have changed")
     });
     Worksheet::new(cells, ties.collect())
 }
 
-fn invented(group: &GroupId) -> GroupId {
-    let found = CANDIDATES.iter().find(|(real, ..)| *real == group.as_str());
-    let id = found.map_or(group.as_str(), |(_, id, _)| id);
+fn invented_id(group: &GroupId) -> GroupId {
+    let candidate = CANDIDATES.iter().find(|(real, ..)| *real == group.as_str());
+    let id = candidate.map_or(group.as_str(), |(_, id, _)| id);
     GroupId::parse(id).expect("a short token")
 }
 
@@ -83,9 +83,9 @@ mod tests {
             }
             let codes = |night: &Night| -> Vec<_> {
                 let reports = night.reports.iter();
-                let found = reports
+                let candidate = reports
                     .flat_map(|it| caucus::findings(night.unit(it), &night.rules, &it.worksheet));
-                found.map(|finding| finding.code).collect()
+                candidate.map(|finding| finding.code).collect()
             };
             assert_eq!(codes(&night), codes(&real));
         }

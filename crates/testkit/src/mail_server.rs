@@ -41,9 +41,9 @@ struct State {
     kind: MailKind,
     secret: String,
     folders: BTreeMap<String, BTreeMap<u32, Message>>,
-    messages: u32,
+    last_uid: u32,
     failure: Option<(String, Trouble)>,
-    asked: Vec<String>,
+    commands: Vec<String>,
 }
 
 #[derive(Debug)]
@@ -67,9 +67,9 @@ impl MailServer {
             kind,
             secret: secret.to_owned(),
             folders: BTreeMap::from([("INBOX".to_owned(), BTreeMap::new())]),
-            messages: 0,
+            last_uid: 0,
             failure: None,
-            asked: Vec::new(),
+            commands: Vec::new(),
         };
         let server = Self {
             port: listener.local_addr()?.port(),
@@ -91,8 +91,8 @@ impl MailServer {
     /// Adds a message to the inbox.
     pub fn receive(&self, mail: Vec<u8>) {
         let mut state = lock(&self.state);
-        state.messages += 1;
-        let (number, flags) = (state.messages, BTreeSet::new());
+        state.last_uid += 1;
+        let (number, flags) = (state.last_uid, BTreeSet::new());
         let inbox = state.folders.entry("INBOX".to_owned()).or_default();
         inbox.insert(number, Message { bytes: mail, flags });
     }
@@ -114,7 +114,7 @@ impl MailServer {
 
     /// Every command received so far, without its tag.
     pub fn commands(&self) -> Vec<String> {
-        lock(&self.state).asked.clone()
+        lock(&self.state).commands.clone()
     }
 }
 
@@ -131,7 +131,7 @@ fn serve(state: &Mutex<State>, stream: TcpStream) -> io::Result<()> {
     while let Some(line) = lines.next() {
         let line = line?;
         let (tag, command) = line.split_once(' ').unwrap_or((&line, ""));
-        lock(state).asked.push(command.to_owned());
+        lock(state).commands.push(command.to_owned());
         let failure = lock(state).failure.clone();
         let failure = failure.filter(|(failing, _)| command.starts_with(failing.as_str()));
         let (untagged, result) = match failure {
@@ -185,7 +185,7 @@ impl State {
             "UID" => words.next().unwrap_or_default(),
             verb => verb,
         };
-        let numbers = words.next().unwrap_or_default();
+        let uid_set = words.next().unwrap_or_default();
         match verb {
             "LOGIN" => {
                 let is_valid = self.kind == MailKind::Gmail && name == self.secret;
@@ -197,9 +197,9 @@ impl State {
                 ok_reply("")
             }
             "SEARCH" => self.search(folder, command),
-            "FETCH" => self.fetch(folder, numbers, command),
-            "STORE" => self.store(folder, numbers, command),
-            "MOVE" => self.move_messages(folder, numbers, name),
+            "FETCH" => self.fetch(folder, uid_set, command),
+            "STORE" => self.store(folder, uid_set, command),
+            "MOVE" => self.move_messages(folder, uid_set, name),
             "NOOP" | "LOGOUT" => ok_reply(""),
             _ => bad_reply(),
         }
@@ -228,16 +228,16 @@ impl State {
             return bad_reply();
         }
         let messages = self.folders.get(folder).into_iter();
-        let found = messages.flat_map(BTreeMap::keys).filter(|_| !by_keyword);
-        let found: Vec<String> = found.map(u32::to_string).collect();
-        let untagged = format!("* SEARCH {}", found.join(" "));
+        let uids = messages.flat_map(BTreeMap::keys).filter(|_| !by_keyword);
+        let uids: Vec<String> = uids.map(u32::to_string).collect();
+        let untagged = format!("* SEARCH {}", uids.join(" "));
         ok_reply(&format!("{}\r\n", untagged.trim_end()))
     }
 
-    fn fetch(&self, folder: &str, numbers: &str, command: &str) -> Reply {
+    fn fetch(&self, folder: &str, uid_set: &str, command: &str) -> Reply {
         let mut untagged = Vec::new();
         let messages = self.folders.get(folder).into_iter().flatten();
-        for (number, message) in messages.filter(|(number, _)| set_contains(numbers, **number)) {
+        for (number, message) in messages.filter(|(number, _)| set_contains(uid_set, **number)) {
             let flags: Vec<&str> = message.flags.iter().map(String::as_str).collect();
             let flags = flags.join(" ");
             untagged.extend(format!("* {number} FETCH (UID {number} FLAGS ({flags})").bytes());
@@ -250,7 +250,7 @@ impl State {
         (untagged, "OK FETCH completed.".to_owned())
     }
 
-    fn store(&mut self, folder: &str, numbers: &str, command: &str) -> Reply {
+    fn store(&mut self, folder: &str, uid_set: &str, command: &str) -> Reply {
         let flags = command.rsplit('(').next().unwrap_or_default();
         let flags = flags.trim_end_matches(')').split(' ');
         let flags: Vec<String> = flags.map(str::to_owned).collect();
@@ -258,14 +258,14 @@ impl State {
             return bad_reply();
         }
         let messages = self.folders.get_mut(folder).into_iter().flatten();
-        for (_, message) in messages.filter(|(number, _)| set_contains(numbers, **number)) {
+        for (_, message) in messages.filter(|(number, _)| set_contains(uid_set, **number)) {
             message.flags.extend(flags.iter().cloned());
         }
         ok_reply("")
     }
 
-    fn move_messages(&mut self, folder: &str, numbers: &str, to: &str) -> Reply {
-        if !self.folders.contains_key(to) {
+    fn move_messages(&mut self, folder: &str, uid_set: &str, destination: &str) -> Reply {
+        if !self.folders.contains_key(destination) {
             let why = "NO [TRYCREATE] The requested folder could not be found.";
             return (Vec::new(), why.to_owned());
         }
@@ -275,22 +275,22 @@ impl State {
         let moved: Vec<u32> = messages.keys().copied().collect();
         let moved = moved
             .into_iter()
-            .filter(|number| set_contains(numbers, *number));
+            .filter(|number| set_contains(uid_set, *number));
         let moved: Vec<Message> = moved
             .filter_map(|number| messages.remove(&number))
             .collect();
         for message in moved {
-            self.messages += 1;
-            let target = self.folders.entry(to.to_owned()).or_default();
-            target.insert(self.messages, message);
+            self.last_uid += 1;
+            let target = self.folders.entry(destination.to_owned()).or_default();
+            target.insert(self.last_uid, message);
         }
         ok_reply("")
     }
 }
 
 /// Whether a set of messages such as `1,4` or `1:*` has this one.
-fn set_contains(numbers: &str, number: u32) -> bool {
-    numbers == "1:*" || numbers.split(',').any(|name| name.parse() == Ok(number))
+fn set_contains(uid_set: &str, number: u32) -> bool {
+    uid_set == "1:*" || uid_set.split(',').any(|name| name.parse() == Ok(number))
 }
 
 fn ok_reply(untagged: &str) -> Reply {

@@ -60,11 +60,12 @@ impl Night {
         let mut slip_random = Random::fork(seed, "slips");
         let mut arrival_random = Random::fork(seed, "arrivals");
         let mut reports: Vec<Report> = geography
-            .sizes
+            .attendance
             .iter()
             .map(|(id, attendees)| {
                 let unit = roster.unit(id).expect("a size is of a unit");
-                let mut worksheet = contest.fill(&mut alignments, &rules, unit, *attendees);
+                let mut worksheet =
+                    contest.make_worksheet(&mut alignments, &rules, unit, *attendees);
                 let slip = if slip_random.chance(scale.slips_per_mille) {
                     slip(&mut slip_random, &rules, unit, &mut worksheet)
                 } else {
@@ -73,7 +74,7 @@ impl Night {
                 Report {
                     unit: id.clone(),
                     worksheet,
-                    arrival_ms: arrival(&mut arrival_random),
+                    arrival_ms: random_arrival_ms(&mut arrival_random),
                     slip,
                 }
             })
@@ -100,8 +101,8 @@ impl Night {
         let rules = Rules::iowa_2020_published();
         let places = Places::read(dir, &rules)?;
         let files = numbered(&dir.join("snapshots"))?;
-        let last = files.last().expect("`numbered` refuses an empty folder");
-        let snapshot = Snapshot::read(last, &places, &rules)?;
+        let last_snapshot = files.last().expect("`numbered` refuses an empty folder");
+        let snapshot = Snapshot::read(last_snapshot, &places, &rules)?;
         let mut sheets = Sheets::infer(&rules, &places.roster, &snapshot).units;
         let report = |arrival: release::Arrival| Report {
             worksheet: sheets
@@ -164,10 +165,10 @@ impl Night {
             .into_iter()
             .map(|name| format!("{name} is another vote, which is an election of its own"))
             .collect();
-        let mut current: BTreeMap<UnitId, Worksheet> = BTreeMap::new();
+        let mut current_sheets: BTreeMap<UnitId, Worksheet> = BTreeMap::new();
         let (mut reports, mut corrections) = (Vec::new(), Vec::new());
         for state in states {
-            let missing = current
+            let missing = current_sheets
                 .keys()
                 .filter(|unit| !state.sheets.contains_key(unit));
             let missing = missing.count();
@@ -177,9 +178,9 @@ impl Night {
                     state.name
                 ));
             }
-            let mut corrected = Vec::new();
+            let mut corrected_reports = Vec::new();
             for (unit, worksheet) in state.sheets {
-                let before = current.insert(unit.clone(), worksheet.clone());
+                let before = current_sheets.insert(unit.clone(), worksheet.clone());
                 let report = Report {
                     unit,
                     arrival_ms: u64::try_from(reports.len()).unwrap_or(u64::MAX),
@@ -189,10 +190,10 @@ impl Night {
                 match before {
                     None => reports.push(report),
                     Some(before) if before == report.worksheet => {}
-                    Some(_) => corrected.push(report),
+                    Some(_) => corrected_reports.push(report),
                 }
             }
-            corrections.push(corrected);
+            corrections.push(corrected_reports);
         }
         Self {
             rules,
@@ -213,7 +214,7 @@ impl Night {
 }
 
 /// Most reports arrive within the first hour, around its middle. The rest arrive over three more hours.
-fn arrival(random: &mut Random) -> u64 {
+fn random_arrival_ms(random: &mut Random) -> u64 {
     const MINUTE: u64 = 60_000;
     match random.below(100) {
         0..80 => (0..3).map(|_| random.below(20 * MINUTE)).sum(),

@@ -11,16 +11,16 @@ use std::sync::{Mutex, PoisonError};
 
 /// Linux chooses ports from 32768, and Tally's own defaults are below 10000.
 const FIRST_PORT: u16 = 12_000;
-const BLOCKS: u16 = 600;
+const BLOCK_COUNT: u16 = 600;
 const BLOCK_SIZE: u16 = 32;
 
-static RESERVED: Mutex<Reserved> = Mutex::new(Reserved {
+static RESERVED: Mutex<ReservedPorts> = Mutex::new(ReservedPorts {
     locks: Vec::new(),
     unused: 0..0,
 });
 
 /// The blocks of this process.
-struct Reserved {
+struct ReservedPorts {
     locks: Vec<UdpSocket>,
     /// The rest of the newest block.
     unused: Range<u16>,
@@ -47,7 +47,7 @@ pub fn row() -> io::Result<u16> {
     }
 }
 
-impl Reserved {
+impl ReservedPorts {
     fn next_free(&mut self) -> io::Result<SocketAddr> {
         loop {
             let mut addresses = self.unused.by_ref().map(loopback);
@@ -60,9 +60,10 @@ impl Reserved {
 
     /// Each process starts at another block, because nodes of `demo --keep` outlive their reservation.
     fn reserve_block(&mut self) -> io::Result<()> {
-        let start = u16::try_from(std::process::id() % u32::from(BLOCKS)).unwrap_or_default();
-        let mut firsts = (0..BLOCKS).map(|n| FIRST_PORT + (start + n) % BLOCKS * BLOCK_SIZE);
-        let (lock, first) = firsts
+        let start = u16::try_from(std::process::id() % u32::from(BLOCK_COUNT)).unwrap_or_default();
+        let mut block_starts =
+            (0..BLOCK_COUNT).map(|n| FIRST_PORT + (start + n) % BLOCK_COUNT * BLOCK_SIZE);
+        let (lock, first) = block_starts
             .find_map(|first| Some((UdpSocket::bind(loopback(first)).ok()?, first)))
             .ok_or_else(|| io::Error::other("no block of ports is free"))?;
         self.locks.push(lock);
@@ -81,7 +82,7 @@ mod tests {
 
     #[test]
     fn next_free_gives_two_reservations_no_common_port() {
-        let mut both = [(); 2].map(|()| Reserved {
+        let mut both = [(); 2].map(|()| ReservedPorts {
             locks: Vec::new(),
             unused: 0..0,
         });

@@ -26,16 +26,16 @@ impl Scale {
 
     /// This many units in the proportions of 2020, at least one of them a precinct.
     pub fn units(units: u64) -> Self {
-        let whole = Self::iowa_2020();
-        let satellites = (units * whole.satellites).div_ceil(whole.precincts + whole.satellites);
+        let iowa = Self::iowa_2020();
+        let satellites = (units * iowa.satellites).div_ceil(iowa.precincts + iowa.satellites);
         let satellites = satellites.min(units.saturating_sub(1));
         let precincts = units.max(1) - satellites;
-        let counties = (precincts * whole.counties).div_ceil(whole.precincts);
+        let counties = (precincts * iowa.counties).div_ceil(iowa.precincts);
         Self {
             precincts,
-            counties: counties.clamp(1, whole.counties),
+            counties: counties.clamp(1, iowa.counties),
             satellites,
-            ..whole
+            ..iowa
         }
     }
 

@@ -9,12 +9,12 @@ pub(crate) fn all() -> [Dashboard; 4] {
 }
 
 /// How many more nodes may be lost, as reported by the leader that a majority follows.
-const MARGIN: &str = "max(tally_quorum_margin{job=\"tally\"} and on (instance) tally_raft_is_leader{job=\"tally\"} == 1 and on (instance) tally_raft_has_leader{job=\"tally\"} == 1) or max(tally_quorum_margin{job=\"tally\"})";
+const QUORUM_MARGIN: &str = "max(tally_quorum_margin{job=\"tally\"} and on (instance) tally_raft_is_leader{job=\"tally\"} == 1 and on (instance) tally_raft_has_leader{job=\"tally\"} == 1) or max(tally_quorum_margin{job=\"tally\"})";
 
 const RECEIPTS_MEDIAN: &str = "histogram_quantile(0.5, sum by (le) (rate(tally_receipt_latency_seconds_bucket{job=\"tally\"}[$__rate_interval])))";
-const RECEIPTS_SLOWEST: &str = "histogram_quantile(0.99, sum by (le) (rate(tally_receipt_latency_seconds_bucket{job=\"tally\"}[$__rate_interval])))";
+const RECEIPTS_P99: &str = "histogram_quantile(0.99, sum by (le) (rate(tally_receipt_latency_seconds_bucket{job=\"tally\"}[$__rate_interval])))";
 
-fn firing() -> Panel {
+fn alerts_panel() -> Panel {
     let alerts = "max by (alertname, severity, instance) (ALERTS{alertstate=\"firing\", alertname!=\"Watchdog\"})";
     Panel::rows("Alerts")
         .description("What fires now. Each name leads to its runbook.")
@@ -24,9 +24,9 @@ fn firing() -> Panel {
 /// For the room from which the night is run.
 fn night() -> Dashboard {
     let reported = "max(sum by (instance) (tally_units{job=\"tally\", standing!=\"silent\"}))";
-    let minute =
+    let reports_per_minute =
         "max(sum by (instance) (delta(tally_units{job=\"tally\", standing!=\"silent\"}[5m]))) / 5";
-    let waited = "max(tally_clock_timestamp_seconds{job=\"tally\"} - tally_receipts_pending_since_timestamp_seconds{job=\"tally\"} and tally_receipts_pending{job=\"tally\"} > 0 and tally_raft_has_leader{job=\"tally\"} == 1) or 0 * (max(tally_raft_has_leader{job=\"tally\"}) == 1)";
+    let longest_wait = "max(tally_clock_timestamp_seconds{job=\"tally\"} - tally_receipts_pending_since_timestamp_seconds{job=\"tally\"} and tally_receipts_pending{job=\"tally\"} > 0 and tally_raft_has_leader{job=\"tally\"} == 1) or 0 * (max(tally_raft_has_leader{job=\"tally\"}) == 1)";
     Dashboard {
         name: "night",
         title: "the night",
@@ -38,7 +38,7 @@ fn night() -> Dashboard {
             .unit("percentunit")
             .decimals(1),
             Panel::figure("Precincts reported", reported),
-            Panel::figure("Precincts a minute", minute)
+            Panel::figure("Precincts a minute", reports_per_minute)
                 .decimals(1)
                 .description("Over the last five minutes."),
             Panel::figure(
@@ -47,14 +47,14 @@ fn night() -> Dashboard {
             )
             .description("Precincts that wait for a person.")
             .low_is_good(1.0, 50.0),
-            Panel::figure("Longest wait for a receipt", waited)
+            Panel::figure("Longest wait for a receipt", longest_wait)
                 .description("Since recorded reports wait and none of them gets a receipt.")
                 .unit("s")
                 .low_is_good(2.0, 10.0),
-            Panel::figure("Nodes that may still fail", MARGIN)
+            Panel::figure("Nodes that may still fail", QUORUM_MARGIN)
                 .description("How many more may stop before reporting stops; -1: it has stopped.")
                 .high_is_good(0.0, 1.0),
-            firing(),
+            alerts_panel(),
             Panel::lines("Precincts by standing").query(
                 "max by (standing) (tally_units{job=\"tally\"})",
                 "{{standing}}",
@@ -62,16 +62,16 @@ fn night() -> Dashboard {
             Panel::lines("From sent to receipted")
                 .unit("s")
                 .query(RECEIPTS_MEDIAN, "half")
-                .query(RECEIPTS_SLOWEST, "99 of 100"),
+                .query(RECEIPTS_P99, "99 of 100"),
         ],
     }
 }
 
 /// For the operators of the nodes.
 fn cluster() -> Dashboard {
-    let certificate = "min by (instance) (tally_certificate_expiry_timestamp_seconds{job=\"tally\"} - on (instance) group_left () tally_clock_timestamp_seconds{job=\"tally\"})";
-    let round = "histogram_quantile(0.99, sum by (le, instance) (rate(tally_cosign_round_seconds_bucket{job=\"tally\"}[$__rate_interval])))";
-    let fsync = "histogram_quantile(0.99, sum by (le, instance) (rate(tally_log_fsync_duration_seconds_bucket{job=\"tally\"}[$__rate_interval])))";
+    let certificate_left = "min by (instance) (tally_certificate_expiry_timestamp_seconds{job=\"tally\"} - on (instance) group_left () tally_clock_timestamp_seconds{job=\"tally\"})";
+    let cosign_p99 = "histogram_quantile(0.99, sum by (le, instance) (rate(tally_cosign_round_seconds_bucket{job=\"tally\"}[$__rate_interval])))";
+    let fsync_p99 = "histogram_quantile(0.99, sum by (le, instance) (rate(tally_log_fsync_duration_seconds_bucket{job=\"tally\"}[$__rate_interval])))";
     Dashboard {
         name: "cluster",
         title: "the cluster",
@@ -83,18 +83,18 @@ fn cluster() -> Dashboard {
                 .query("1 - max by (instance) (tally_cosigning_stopped{job=\"tally\"})", "cosigns|bool_yes_no")
                 .query("max by (instance, version) (tally_build_info{job=\"tally\"})", "runs|bool_yes_no")
                 .query("min by (instance) (tally_store_free_bytes{job=\"tally\"})", "free disk|bytes")
-                .query(certificate, "certificate left|s"),
-            firing(),
+                .query(certificate_left, "certificate left|s"),
+            alerts_panel(),
             Panel::lines("Failed self-checks")
                 .description("Checks that do not pass, by node; `/readyz?verbose` says why.")
                 .query("sum by (instance) (tally_check_failed{job=\"tally\"})", "{{instance}}"),
-            Panel::lines("Nodes that may still fail").query(MARGIN, "nodes"),
+            Panel::lines("Nodes that may still fail").query(QUORUM_MARGIN, "nodes"),
             Panel::lines("Entries behind the leader")
                 .query("max by (peer) (tally_raft_replication_lag_entries{job=\"tally\"})", "{{peer}}"),
             Panel::lines("Changes of leader in five minutes")
                 .query("max(increase(tally_raft_leader_changes_total{job=\"tally\"}[5m]))", "changes"),
-            Panel::lines("Log made durable, 99 of 100").unit("s").query(fsync, "{{instance}}"),
-            Panel::lines("Rounds of cosigning, 99 of 100").unit("s").query(round, "{{instance}}"),
+            Panel::lines("Log made durable, 99 of 100").unit("s").query(fsync_p99, "{{instance}}"),
+            Panel::lines("Rounds of cosigning, 99 of 100").unit("s").query(cosign_p99, "{{instance}}"),
             Panel::lines("Cosignatures").unit("reqps").query(
                 "sum by (node, result) (rate(tally_cosignatures_total{job=\"tally\"}[$__rate_interval]))",
                 "{{node}} {{result}}",
@@ -108,7 +108,7 @@ fn cluster() -> Dashboard {
 
 /// One machine, or all of them side by side.
 fn node() -> Dashboard {
-    let apply = "histogram_quantile(0.99, sum by (le, instance) (rate(tally_apply_duration_seconds_bucket{job=\"tally\", instance=~\"$instance\"}[$__rate_interval])))";
+    let apply_p99 = "histogram_quantile(0.99, sum by (le, instance) (rate(tally_apply_duration_seconds_bucket{job=\"tally\", instance=~\"$instance\"}[$__rate_interval])))";
     Dashboard {
         name: "node",
         title: "a node",
@@ -130,7 +130,7 @@ fn node() -> Dashboard {
             Panel::lines("Log")
                 .query("tally_raft_last_log_index{job=\"tally\", instance=~\"$instance\"}", "{{instance}} last")
                 .query("tally_raft_applied_index{job=\"tally\", instance=~\"$instance\"}", "{{instance}} applied"),
-            Panel::lines("Entries applied, 99 of 100 batches").unit("s").query(apply, "{{instance}}"),
+            Panel::lines("Entries applied, 99 of 100 batches").unit("s").query(apply_p99, "{{instance}}"),
             Panel::lines("Connections")
                 .query("tally_api_connections{job=\"tally\", instance=~\"$instance\"}", "{{instance}}"),
             Panel::lines("Open files").query(
@@ -161,7 +161,7 @@ fn intake() -> Dashboard {
             Panel::lines("From sent to receipted")
                 .unit("s")
                 .query(RECEIPTS_MEDIAN, "half")
-                .query(RECEIPTS_SLOWEST, "99 of 100"),
+                .query(RECEIPTS_P99, "99 of 100"),
             Panel::lines("Refusals by reason").unit("reqps").query(
                 "sum by (code) (rate(tally_refusals_total{job=\"tally\"}[$__rate_interval]))",
                 "{{code}}",

@@ -19,7 +19,7 @@ type ModulePath = Vec<String>;
 struct Crate {
     modules: BTreeSet<ModulePath>,
     /// Modules that only tests have.
-    for_tests: BTreeSet<ModulePath>,
+    test_modules: BTreeSet<ModulePath>,
     /// Which module names which path.
     references: BTreeSet<(ModulePath, ModulePath)>,
 }
@@ -40,13 +40,13 @@ pub(crate) fn problems(sources: &[(String, String)]) -> anyhow::Result<Vec<Strin
             .map_err(|error| anyhow!("{path}: {error}"))?;
         let module = module_path(file);
         let krate = crates.entry(folder).or_default();
-        krate.read(&module, tokens);
+        krate.collect_paths(&module, tokens);
         krate.modules.insert(module);
     }
-    let sentences = crates
+    let problems = crates
         .iter()
         .flat_map(|(folder, krate)| krate.cycles(folder));
-    Ok(sentences.collect())
+    Ok(problems.collect())
 }
 
 /// `cli/acts/mod.rs` and `cli/acts.rs` are both the module `cli::acts`.
@@ -64,7 +64,7 @@ fn module_path(file: &str) -> ModulePath {
 
 impl Crate {
     /// Collects the paths that a module, or a part of one, names.
-    fn read(&mut self, module: &ModulePath, tokens: TokenStream) {
+    fn collect_paths(&mut self, module: &ModulePath, tokens: TokenStream) {
         let tokens: Vec<TokenTree> = tokens.into_iter().collect();
         let mut rest = tokens.as_slice();
         while let [first, after @ ..] = rest {
@@ -78,15 +78,15 @@ impl Crate {
                     TokenTree::Ident(word),
                     [TokenTree::Ident(name), TokenTree::Group(body), after @ ..],
                 ) if word == "mod" => {
-                    self.read(&child(module, name), body.stream());
+                    self.collect_paths(&child(module, name), body.stream());
                     after
                 }
                 (TokenTree::Ident(word), after) => match path_start(module, word) {
-                    Some(path) => self.follow(module, path, after),
+                    Some(path) => self.follow_path(module, path, after),
                     None => after,
                 },
                 (TokenTree::Group(group), after) => {
-                    self.read(module, group.stream());
+                    self.collect_paths(module, group.stream());
                     after
                 }
                 (_, after) => after,
@@ -101,7 +101,7 @@ impl Crate {
             rest = after;
             match (first, after) {
                 (TokenTree::Ident(word), [TokenTree::Ident(name), ..]) if word == "mod" => {
-                    self.for_tests.insert(child(module, name));
+                    self.test_modules.insert(child(module, name));
                 }
                 (TokenTree::Punct(end), _) if end.as_char() == ';' => break,
                 (TokenTree::Group(body), _) if body.delimiter() == Delimiter::Brace => break,
@@ -112,22 +112,20 @@ impl Crate {
     }
 
     /// Follows a path that began with `crate`, `super` or `self`, into every branch of a `use`.
-    fn follow<'a>(
+    fn follow_path<'a>(
         &mut self,
         module: &ModulePath,
         mut path: ModulePath,
         mut rest: &'a [TokenTree],
     ) -> &'a [TokenTree] {
         while let [
-            TokenTree::Punct(component),
-            TokenTree::Punct(two),
+            TokenTree::Punct(colon),
+            TokenTree::Punct(colon2),
             next,
             after @ ..,
         ] = rest
         {
-            if (component.as_char(), component.spacing(), two.as_char())
-                != (':', Spacing::Joint, ':')
-            {
+            if (colon.as_char(), colon.spacing(), colon2.as_char()) != (':', Spacing::Joint, ':') {
                 break;
             }
             match next {
@@ -136,7 +134,7 @@ impl Crate {
                 }
                 TokenTree::Ident(name) => path.push(name.to_string()),
                 TokenTree::Group(branches) => {
-                    self.branch(module, &path, branches);
+                    self.follow_branches(module, &path, branches);
                     return after;
                 }
                 TokenTree::Punct(_) | TokenTree::Literal(_) => break,
@@ -148,12 +146,12 @@ impl Crate {
     }
 
     /// Follows the paths in the braces of a `use`.
-    fn branch(&mut self, module: &ModulePath, path: &ModulePath, branches: &Group) {
+    fn follow_branches(&mut self, module: &ModulePath, path: &ModulePath, branches: &Group) {
         let tokens: Vec<TokenTree> = branches.stream().into_iter().collect();
         let comma = |token: &TokenTree| matches!(token, TokenTree::Punct(p) if p.as_char() == ',');
         for branch in tokens.split(comma) {
             if let [TokenTree::Ident(name), rest @ ..] = branch {
-                self.follow(module, child(path, name), rest);
+                self.follow_path(module, child(path, name), rest);
             }
         }
     }
@@ -162,12 +160,12 @@ impl Crate {
     fn cycles(&self, folder: &str) -> Vec<String> {
         let mut graphs: BTreeMap<&[String], DiGraphMap<&str, ()>> = BTreeMap::new();
         for (from, to) in &self.references {
-            if self.only_for_tests(from) {
+            if self.is_test_module(from) {
                 continue;
             }
-            let shared = from.iter().zip(to).take_while(|(a, b)| a == b).count();
-            let (parent, from) = from.split_at(shared);
-            let (Some(from), Some(name)) = (from.first(), to.get(shared)) else {
+            let common_depth = from.iter().zip(to).take_while(|(a, b)| a == b).count();
+            let (parent, from) = from.split_at(common_depth);
+            let (Some(from), Some(name)) = (from.first(), to.get(common_depth)) else {
                 continue;
             };
             if self.modules.contains(&child_of(parent, name)) {
@@ -175,7 +173,7 @@ impl Crate {
                 graph.add_edge(from, name, ());
             }
         }
-        let mut sentences = Vec::new();
+        let mut problems = Vec::new();
         for (parent, graph) in &graphs {
             let folder_path = [&[folder.to_owned(), "src".to_owned()], *parent].concat();
             for mut cycle in tarjan_scc(graph)
@@ -183,18 +181,18 @@ impl Crate {
                 .filter(|component| component.len() > 1)
             {
                 cycle.sort_unstable();
-                sentences.push(format!(
+                problems.push(format!(
                     "{}: {} need each other; move what they share into a module below them",
                     folder_path.join("/"),
                     cycle.join(", ")
                 ));
             }
         }
-        sentences
+        problems
     }
 
-    fn only_for_tests(&self, module: &[String]) -> bool {
-        self.for_tests
+    fn is_test_module(&self, module: &[String]) -> bool {
+        self.test_modules
             .iter()
             .any(|test_module| module.starts_with(test_module))
     }

@@ -61,7 +61,7 @@ pub fn write_rules(root: &Path, folder: &Path) -> anyhow::Result<()> {
 /// Every metric that a dashboard or an alert rule names, without the suffixes that a histogram adds.
 pub fn metrics_named(root: &Path) -> anyhow::Result<BTreeSet<String>> {
     let mut texts = all_expressions(root)?;
-    for path in files(&root.join("ops/prometheus/rules"), "yml")? {
+    for path in files_with_extension(&root.join("ops/prometheus/rules"), "yml")? {
         let rules = fs::read_to_string(&path)?;
         texts.extend(
             rules
@@ -93,9 +93,9 @@ fn expressions(path: &Path) -> anyhow::Result<Vec<String>> {
     let text = fs::read_to_string(path).with_context(|| format!("read `{}`", path.display()))?;
     let board: Value =
         serde_json::from_str(&text).with_context(|| format!("parse `{}`", path.display()))?;
-    Ok(list(&board, "panels")
+    Ok(json_array(&board, "panels")
         .iter()
-        .flat_map(|panel| list(panel, "targets"))
+        .flat_map(|panel| json_array(panel, "targets"))
         .filter_map(|target| target.get("expr")?.as_str())
         .map(|expression| {
             let expression = expression.replace("$__rate_interval", "1m");
@@ -104,7 +104,7 @@ fn expressions(path: &Path) -> anyhow::Result<Vec<String>> {
         .collect())
 }
 
-fn list<'a>(value: &'a Value, name: &str) -> &'a [Value] {
+fn json_array<'a>(value: &'a Value, name: &str) -> &'a [Value] {
     value
         .get(name)
         .and_then(Value::as_array)
@@ -112,19 +112,19 @@ fn list<'a>(value: &'a Value, name: &str) -> &'a [Value] {
 }
 
 fn dashboard_files(root: &Path) -> anyhow::Result<Vec<PathBuf>> {
-    files(&root.join("ops/grafana/dashboards"), "json")
+    files_with_extension(&root.join("ops/grafana/dashboards"), "json")
 }
 
-fn files(folder: &Path, extension: &str) -> anyhow::Result<Vec<PathBuf>> {
-    let mut found = Vec::new();
+fn files_with_extension(folder: &Path, extension: &str) -> anyhow::Result<Vec<PathBuf>> {
+    let mut paths = Vec::new();
     for entry in
         fs::read_dir(folder).with_context(|| format!("read folder `{}`", folder.display()))?
     {
         let path = entry?.path();
         if path.extension().is_some_and(|e| e == extension) {
-            found.push(path);
+            paths.push(path);
         }
     }
-    found.sort();
-    Ok(found)
+    paths.sort();
+    Ok(paths)
 }

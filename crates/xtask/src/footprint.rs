@@ -12,7 +12,7 @@ const SMALL_CRATES: [&str; 2] = ["client-core", "witness-server"];
 const MAX_PACKAGES: usize = 245;
 
 /// The packages for mail, images and PDF.
-const FORBIDDEN: [&str; 4] = ["async-imap", "image", "mail-parser", "pdf-writer"];
+const FORBIDDEN_PACKAGES: [&str; 4] = ["async-imap", "image", "mail-parser", "pdf-writer"];
 
 /// One sentence for each crate that compiles too much.
 pub(crate) fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
@@ -50,7 +50,7 @@ fn tree_problems(name: &str, tree: &str) -> Vec<String> {
     let names = packages
         .iter()
         .filter_map(|package| package.split(' ').next());
-    let forbidden = names.filter(|package| FORBIDDEN.contains(package));
+    let forbidden = names.filter(|package| FORBIDDEN_PACKAGES.contains(package));
     let mut problems: Vec<String> = forbidden
         .map(|package| format!("`{name}` must not depend on `{package}`"))
         .collect();

@@ -5,7 +5,7 @@ use std::fs;
 use anyhow::{Context, ensure};
 
 /// The marks around a part of a page that a test writes.
-const MARKS: [&str; 2] = ["<!-- generated: ", "<!-- end -->\n"];
+const PART_MARKERS: [&str; 2] = ["<!-- generated: ", "<!-- end -->\n"];
 
 /// Compares a part of a page with the text generated from the code. With `UPDATE_GEN=1` it is
 /// written instead.
@@ -16,14 +16,14 @@ const MARKS: [&str; 2] = ["<!-- generated: ", "<!-- end -->\n"];
 pub fn compare_part(page: &str, part: &str, text: &str) -> anyhow::Result<()> {
     let path = crate::root().join(page);
     let current = fs::read_to_string(&path).with_context(|| format!("read `{page}`"))?;
-    let [open, close] = MARKS;
+    let [start_marker, end_marker] = PART_MARKERS;
     let (before, rest) = current
-        .split_once(&format!("{open}{part} -->\n"))
+        .split_once(&format!("{start_marker}{part} -->\n"))
         .with_context(|| format!("`{page}` has no generated part `{part}`"))?;
     let (_, after) = rest
-        .split_once(close)
+        .split_once(end_marker)
         .with_context(|| format!("`{part}` does not end in `{page}`"))?;
-    let expected = format!("{before}{open}{part} -->\n\n{text}\n{close}{after}");
+    let expected = format!("{before}{start_marker}{part} -->\n\n{text}\n{end_marker}{after}");
     if std::env::var_os("UPDATE_GEN").is_some() {
         fs::write(&path, &expected)?;
         return Ok(());

@@ -13,7 +13,7 @@ use schemars::SchemaGenerator;
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 
-const FILE: &str = "client/web/openapi.json";
+const OPENAPI_FILE: &str = "client/web/openapi.json";
 
 /// Schemas by name.
 pub type Schemas = Map<String, Value>;
@@ -35,7 +35,7 @@ fn generate(mut settings: SchemaSettings, add: impl FnOnce(&mut SchemaGenerator)
     let mut schemas = generator.take_definitions(true);
     let mut variants = Schemas::new();
     for (name, schema) in &mut schemas {
-        unlink(schema);
+        strip_rust_links(schema);
         name_variants(name, schema, &mut variants);
     }
     schemas.extend(variants);
@@ -48,8 +48,8 @@ pub fn reference(name: &str) -> Value {
 }
 
 /// Writes an enum as generators of clients read it best. Its plain variants become one `enum`. Each other variant gets
-/// a schema in `named`, such as `ActNext`, and so do its fields: `ActNextFields`.
-fn name_variants(name: &str, schema: &mut Value, named: &mut Schemas) {
+/// a schema in `named_schemas`, such as `ActNext`, and so do its fields: `ActNextFields`.
+fn name_variants(name: &str, schema: &mut Value, named_schemas: &mut Schemas) {
     let Some(schema) = schema.as_object_mut() else {
         return;
     };
@@ -61,10 +61,10 @@ fn name_variants(name: &str, schema: &mut Value, named: &mut Schemas) {
         .partition(|variant| variant.get("const").is_some());
     let mut extract = |name: String, schema: &mut Value| {
         let schema = std::mem::replace(schema, reference(&name));
-        named.insert(name, schema);
+        named_schemas.insert(name, schema);
     };
     for variant in &mut variants {
-        let key = text(variant.pointer("/required/0")).to_owned();
+        let key = as_text(variant.pointer("/required/0")).to_owned();
         let name = format!("{name}{}", key.to_upper_camel_case());
         let fields = variant.pointer_mut(&format!("/properties/{key}"));
         if let Some(fields) = fields.filter(|fields| fields.get("properties").is_some()) {
@@ -75,11 +75,11 @@ fn name_variants(name: &str, schema: &mut Value, named: &mut Schemas) {
     if !plain.is_empty() {
         let words: Vec<_> = plain.iter().map(|word| word.get("const")).collect();
         let meanings = plain.iter().map(|word| {
-            let (word, meaning) = (text(word.get("const")), text(word.get("description")));
+            let (word, meaning) = (as_text(word.get("const")), as_text(word.get("description")));
             format!("\n- `{word}`: {meaning}")
         });
         let description =
-            text(schema.get("description")).to_owned() + &meanings.collect::<String>();
+            as_text(schema.get("description")).to_owned() + &meanings.collect::<String>();
         variants.insert(
             0,
             json!({ "type": "string", "enum": words, "description": description }),
@@ -91,12 +91,12 @@ fn name_variants(name: &str, schema: &mut Value, named: &mut Schemas) {
     }
 }
 
-fn text(value: Option<&Value>) -> &str {
+fn as_text(value: Option<&Value>) -> &str {
     value.and_then(Value::as_str).unwrap_or_default()
 }
 
 /// Takes Rust out of doc comments: a link, ``[`Name`](crate::Name)``, becomes its name, and `None` becomes `null`.
-fn unlink(value: &mut Value) {
+fn strip_rust_links(value: &mut Value) {
     match value {
         Value::String(comment) => {
             while let Some((before, rest)) = comment.split_once("](crate::")
@@ -109,8 +109,8 @@ fn unlink(value: &mut Value) {
                 .replace("`None`", "`null`")
                 .replace(". None ", ". Null ");
         }
-        Value::Array(list) => list.iter_mut().for_each(unlink),
-        Value::Object(object) => object.values_mut().for_each(unlink),
+        Value::Array(list) => list.iter_mut().for_each(strip_rust_links),
+        Value::Object(object) => object.values_mut().for_each(strip_rust_links),
         Value::Null | Value::Bool(_) | Value::Number(_) => {}
     }
 }
@@ -126,8 +126,8 @@ pub fn compare(change: impl FnOnce(&mut Value, &mut Schemas)) -> anyhow::Result<
     let file = OpenOptions::new()
         .read(true)
         .write(is_update)
-        .open(crate::root().join(FILE));
-    let mut file = file.with_context(|| format!("open `{FILE}`"))?;
+        .open(crate::root().join(OPENAPI_FILE));
+    let mut file = file.with_context(|| format!("open `{OPENAPI_FILE}`"))?;
     // The tests of several crates run at the same time.
     file.lock()?;
     let current = std::io::read_to_string(&file)?;
@@ -148,7 +148,7 @@ pub fn compare(change: impl FnOnce(&mut Value, &mut Schemas)) -> anyhow::Result<
     }
     ensure!(
         expected == current,
-        "`{FILE}` is out of date: run `UPDATE_GEN=1 cargo nextest run openapi_`"
+        "`{OPENAPI_FILE}` is out of date: run `UPDATE_GEN=1 cargo nextest run openapi_`"
     );
     Ok(())
 }

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 /// Grafana's grid is this wide.
-const WIDTH: u64 = 24;
+const GRID_WIDTH: u64 = 24;
 
 /// One dashboard.
 #[derive(Debug)]
@@ -27,7 +27,7 @@ pub(crate) struct Panel {
     unit: &'static str,
     decimals: Option<u8>,
     /// The values at which a figure changes its colour.
-    steps: Vec<(Option<f64>, &'static str)>,
+    thresholds: Vec<(Option<f64>, &'static str)>,
     queries: Vec<Query>,
 }
 
@@ -56,7 +56,7 @@ impl Panel {
             kind,
             unit: "locale",
             decimals: None,
-            steps: Vec::new(),
+            thresholds: Vec::new(),
             queries: Vec::new(),
         }
     }
@@ -66,7 +66,7 @@ impl Panel {
     pub(crate) fn figure(title: &'static str, expression: &str) -> Self {
         let current = format!("({expression}) and on () max(up{{job=\"tally\"}}) == 1");
         let mut panel = Self::new(title, PanelKind::Figure, (4, 4)).query(&current, "");
-        panel.steps = vec![(None, "blue")];
+        panel.thresholds = vec![(None, "blue")];
         panel.decimals(0)
     }
 
@@ -77,7 +77,7 @@ impl Panel {
 
     /// A table of current values, over the whole width.
     pub(crate) const fn rows(title: &'static str) -> Self {
-        Self::new(title, PanelKind::Rows, (WIDTH, 6))
+        Self::new(title, PanelKind::Rows, (GRID_WIDTH, 6))
     }
 
     /// Adds an expression. `name` may use labels, as `{{instance}}`.
@@ -107,19 +107,19 @@ impl Panel {
 
     /// Good below `warn`, bad from `bad` on.
     pub(crate) fn low_is_good(mut self, warn: f64, bad: f64) -> Self {
-        self.steps = vec![(None, "green"), (Some(warn), "orange"), (Some(bad), "red")];
+        self.thresholds = vec![(None, "green"), (Some(warn), "orange"), (Some(bad), "red")];
         self
     }
 
     /// Bad below `warn`, good from `good` on.
     pub(crate) fn high_is_good(mut self, warn: f64, good: f64) -> Self {
-        self.steps = vec![(None, "red"), (Some(warn), "orange"), (Some(good), "green")];
+        self.thresholds = vec![(None, "red"), (Some(warn), "orange"), (Some(good), "green")];
         self
     }
 
     fn json(&self, id: usize, (x, y): (u64, u64)) -> Value {
         let (w, h) = self.size;
-        let rows = self.kind == PanelKind::Rows;
+        let is_table = self.kind == PanelKind::Rows;
         let targets = self.queries.iter().zip('A'..='Z').map(|(query, ref_id)| {
             json!({
                 "refId": ref_id.to_string(),
@@ -127,7 +127,7 @@ impl Panel {
                 "legendFormat": query.name,
                 "instant": self.kind != PanelKind::Lines,
                 "range": self.kind == PanelKind::Lines,
-                "format": if rows { "table" } else { "time_series" },
+                "format": if is_table { "table" } else { "time_series" },
             })
         });
         json!({
@@ -141,30 +141,30 @@ impl Panel {
             "description": self.description,
             "gridPos": { "x": x, "y": y, "w": w, "h": h },
             "datasource": { "type": "prometheus", "uid": "${datasource}" },
-            "fieldConfig": { "defaults": self.defaults(), "overrides": self.columns() },
+            "fieldConfig": { "defaults": self.field_defaults(), "overrides": self.column_overrides() },
             "options": if self.kind == PanelKind::Figure {
                 json!({ "colorMode": "background", "reduceOptions": { "calcs": ["last"] } })
             } else {
                 json!({})
             },
             // One row for each node or alert, with a column for each expression.
-            "transformations": if rows { json!([{ "id": "merge", "options": {} }]) } else { json!([]) },
+            "transformations": if is_table { json!([{ "id": "merge", "options": {} }]) } else { json!([]) },
             "targets": targets.collect::<Vec<_>>(),
         })
     }
 
     /// How values are shown. A figure without a value is red.
-    fn defaults(&self) -> Value {
+    fn field_defaults(&self) -> Value {
         if self.kind != PanelKind::Figure {
             return json!({ "unit": self.unit });
         }
-        let steps = self.steps.iter();
-        let steps = steps.map(|(value, color)| json!({ "value": value, "color": color }));
+        let thresholds = self.thresholds.iter();
+        let thresholds = thresholds.map(|(value, color)| json!({ "value": value, "color": color }));
         json!({
             "unit": self.unit,
             "decimals": self.decimals,
             "color": { "mode": "thresholds" },
-            "thresholds": { "mode": "absolute", "steps": steps.collect::<Vec<_>>() },
+            "thresholds": { "mode": "absolute", "steps": thresholds.collect::<Vec<_>>() },
             "mappings": [{
                 "type": "special",
                 "options": { "match": "null+nan", "result": { "text": "No data", "color": "red" } },
@@ -173,7 +173,7 @@ impl Panel {
     }
 
     /// Names the columns of a table, and hides those without information.
-    fn columns(&self) -> Vec<Value> {
+    fn column_overrides(&self) -> Vec<Value> {
         if self.kind != PanelKind::Rows {
             return Vec::new();
         }
@@ -205,14 +205,14 @@ impl Panel {
 impl Dashboard {
     /// The JSON that Grafana imports.
     pub(crate) fn json(&self) -> Value {
-        let (mut x, mut y, mut row) = (0, 0, 0);
+        let (mut x, mut y, mut row_height) = (0, 0, 0);
         let panels = self.panels.iter().enumerate().map(|(index, panel)| {
             let (w, h) = panel.size;
-            if x + w > WIDTH {
-                (x, y, row) = (0, y + row, 0);
+            if x + w > GRID_WIDTH {
+                (x, y, row_height) = (0, y + row_height, 0);
             }
             let position = (x, y);
-            (x, row) = (x + w, row.max(h));
+            (x, row_height) = (x + w, row_height.max(h));
             panel.json(index + 1, position)
         });
         let panels: Vec<Value> = panels.collect();

@@ -21,7 +21,7 @@ const NO_STD_CRATES: [&str; 7] = [
 ];
 
 /// The longest source file. A longer one usually does two things.
-const LONGEST_FILE_LINES: usize = 700;
+const MAX_FILE_LINES: usize = 700;
 
 /// Most files that a submission may pass through from the sheet to the receipt.
 const MAX_SUBMISSION_FILES: usize = 21;
@@ -32,21 +32,21 @@ pub fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
         fs::read_to_string(root.join("docs/architecture.md")).context("read the architecture")?;
     let documented = documented_dependencies(&document)?;
     let actual = actual_dependencies(root)?;
-    let mut problems = compare(&documented, &actual);
+    let mut problems = compare_dependencies(&documented, &actual);
     for name in NO_STD_CRATES {
-        let head = fs::read_to_string(root.join(format!("crates/{name}/src/lib.rs")))?;
-        if !head.contains("#![cfg_attr(not(test), no_std)]") {
+        let lib_source = fs::read_to_string(root.join(format!("crates/{name}/src/lib.rs")))?;
+        if !lib_source.contains("#![cfg_attr(not(test), no_std)]") {
             problems.push(format!("crates/{name} must be `no_std`"));
         }
     }
-    problems.extend(walk_problems(root, &document)?);
+    problems.extend(submission_path_problems(root, &document)?);
     let mut sources = Vec::new();
-    for path in tracked(root, "*.rs")? {
+    for path in tracked_files(root, "*.rs")? {
         let text = fs::read_to_string(root.join(&path))?;
         problems.extend(source_problems(&path, &text));
         sources.push((path, text));
     }
-    for path in tracked(root, "*.md")? {
+    for path in tracked_files(root, "*.md")? {
         let text = fs::read_to_string(root.join(&path))?;
         problems.extend(missing_sources(&path, &text, &sources));
     }
@@ -57,14 +57,14 @@ pub fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
 
 /// Checks the list of files that a submission passes through. It must stay short enough for a
 /// newcomer to read.
-fn walk_problems(root: &Path, document: &str) -> anyhow::Result<Vec<String>> {
-    let block = block(document, "walk")?;
+fn submission_path_problems(root: &Path, document: &str) -> anyhow::Result<Vec<String>> {
+    let block = fenced_block(document, "walk")?;
     let files = block
         .lines()
         .filter_map(|line| line.split_whitespace().next());
     let files: Vec<&str> = files.filter(|word| word.contains('/')).collect();
-    let missing = files.iter().filter(|file| !root.join(file).is_file());
-    let mut problems: Vec<String> = missing
+    let missing_files = files.iter().filter(|file| !root.join(file).is_file());
+    let mut problems: Vec<String> = missing_files
         .map(|file| format!("a submission passes through `{file}`, which does not exist"))
         .collect();
     if files.len() > MAX_SUBMISSION_FILES {
@@ -77,7 +77,7 @@ fn walk_problems(root: &Path, document: &str) -> anyhow::Result<Vec<String>> {
 }
 
 /// The fenced block of the architecture with this heading.
-fn block<'a>(document: &'a str, heading: &str) -> anyhow::Result<&'a str> {
+fn fenced_block<'a>(document: &'a str, heading: &str) -> anyhow::Result<&'a str> {
     document
         .split(&format!("```{heading}\n"))
         .nth(1)
@@ -87,7 +87,7 @@ fn block<'a>(document: &'a str, heading: &str) -> anyhow::Result<&'a str> {
 
 /// The arrows in the fenced block headed `arrows`: `crate → other other` a line.
 fn documented_dependencies(document: &str) -> anyhow::Result<BTreeMap<String, BTreeSet<String>>> {
-    let block = block(document, "arrows")?;
+    let block = fenced_block(document, "arrows")?;
     let mut arrows = BTreeMap::new();
     for line in block.lines().filter(|line| line.contains('→')) {
         let Some((from, to)) = line.split_once('→') else {
@@ -136,7 +136,7 @@ fn member_dependencies(package: &Value, members: &BTreeSet<String>) -> BTreeSet<
         .collect()
 }
 
-fn compare(
+fn compare_dependencies(
     documented: &BTreeMap<String, BTreeSet<String>>,
     actual: &BTreeMap<String, BTreeSet<String>>,
 ) -> Vec<String> {
@@ -172,9 +172,9 @@ fn compare(
 fn source_problems(path: &str, text: &str) -> Vec<String> {
     let mut problems = Vec::new();
     let lines = text.lines().count();
-    if lines > LONGEST_FILE_LINES {
+    if lines > MAX_FILE_LINES {
         problems.push(format!(
-            "{path} has {lines} lines, more than {LONGEST_FILE_LINES}: split it"
+            "{path} has {lines} lines, more than {MAX_FILE_LINES}: split it"
         ));
     }
     if !text.starts_with("//!") && !text.starts_with("#![") {
@@ -186,12 +186,12 @@ fn source_problems(path: &str, text: &str) -> Vec<String> {
 /// Sources that a document names and that do not exist. The document may leave out the folders
 /// above.
 fn missing_sources(path: &str, text: &str, sources: &[(String, String)]) -> Vec<String> {
-    let exists = |named: &str| {
-        let ends = |file: &str| {
-            file.strip_suffix(named)
+    let exists = |source_name: &str| {
+        let ends_with_name = |file: &str| {
+            file.strip_suffix(source_name)
                 .is_some_and(|prefix| prefix.is_empty() || prefix.ends_with('/'))
         };
-        sources.iter().any(|(file, _)| ends(file))
+        sources.iter().any(|(file, _)| ends_with_name(file))
     };
     let is_source = |word: &&str| {
         Path::new(word)
@@ -200,13 +200,13 @@ fn missing_sources(path: &str, text: &str, sources: &[(String, String)]) -> Vec<
     };
     text.split('`')
         .filter(|word| is_source(word) && !word.contains(char::is_whitespace))
-        .filter(|named| !exists(named))
-        .map(|named| format!("{path} names `{named}`, which does not exist"))
+        .filter(|source_name| !exists(source_name))
+        .map(|source_name| format!("{path} names `{source_name}`, which does not exist"))
         .collect()
 }
 
 /// The hand-written files of a pattern that git tracks.
-fn tracked(root: &Path, pattern: &str) -> anyhow::Result<Vec<String>> {
+fn tracked_files(root: &Path, pattern: &str) -> anyhow::Result<Vec<String>> {
     let output = Command::new("git")
         .args(["ls-files", pattern])
         .current_dir(root)
@@ -259,7 +259,7 @@ mod tests {
             ("merkle".to_owned(), BTreeSet::new()),
         ]);
         assert_eq!(
-            compare(&documented, &actual),
+            compare_dependencies(&documented, &actual),
             [
                 "`merkle` is not drawn",
                 "`node` depends on `merkle`, but docs/architecture.md has no arrow for that",

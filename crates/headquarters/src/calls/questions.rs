@@ -7,46 +7,46 @@ use ledger::{Fault, RuleChange, RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::item_id::ItemId;
-use crate::items::lifecycle::remark;
+use crate::items::lifecycle::add_remark;
 use crate::items::work::check_cells;
 use crate::people::staff::Author;
 use crate::queue::Queue;
 use crate::state::item::{Caller, Ending, ILLEGIBLE, Item, ItemContent, Question, Remark};
-use crate::state::rows::{ENDED, Rows};
-use crate::stop::Stop;
+use crate::state::rows::{ENDED_ITEMS, Rows};
+use crate::stop::Failure;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Adds a question to the call that the chair waits for, or to a new one.
-    pub(crate) fn ask(
+    pub(crate) fn ask_chair(
         &mut self,
         id: ItemId,
         question: &str,
         cells: Vec<String>,
         waits: bool,
-    ) -> Result<Answer, Stop> {
-        let mut item = self.own_item(id)?;
+    ) -> Result<Answer, Failure> {
+        let mut item = self.held_item(id)?;
         let unit = item.unit.clone();
         let unit = unit.ok_or_else(|| Refusal::malformed("set the precinct first"))?;
         let waits = waits && self.rows.follows(RuleChange::SettledReadings)?;
         let empty_cells = cells.iter().map(|cell| (cell.clone(), String::new()));
         check_cells(&empty_cells.collect())?;
-        let waiting = self.rows.call_of(&unit)?.filter(|call| call.id != id);
-        let mut call = match waiting {
+        let open_call = self.rows.open_call_of(&unit)?.filter(|call| call.id != id);
+        let mut call = match open_call {
             Some(call) => call,
             None => self.rows.question_call(unit, waits)?,
         };
         if self.rows.is_answered_by_report(&call)? {
             call.remarks.retain(|remark| !remark.is_question);
         }
-        let is_of_review = waits
+        let is_review_question = waits
             && item.queue() == Queue::Review
             && self.rows.follows(RuleLevel::TASKS_FOLLOW_LOG)?;
-        item.questioned_report = is_of_review.then_some(self.rows.report_of(&item)?);
+        item.questioned_report = is_review_question.then_some(self.rows.current_report(&item)?);
         // A new report does not answer a question about a photograph.
-        let has_others = call.questioned_report.is_none()
+        let has_photo_question = call.questioned_report.is_none()
             && call.remarks.iter().any(|remark| remark.is_question);
-        call.questioned_report = item.questioned_report.filter(|_| !has_others);
-        remark(&mut call, Some(self.person.number), question)?;
+        call.questioned_report = item.questioned_report.filter(|_| !has_photo_question);
+        add_remark(&mut call, Some(self.person.number), question)?;
         if let Some(question_remark) = call.remarks.last_mut() {
             question_remark.is_question = true;
             question_remark.asks = waits.then_some(Question { about: id, cells });
@@ -54,22 +54,22 @@ impl<T: Tables> Author<'_, '_, T> {
         self.rows.put_item(&call);
         if waits {
             item.waits_for = Some(call.id);
-            self.rows.put_back(item)?;
+            self.rows.requeue(item)?;
         }
         Ok(Answer::with(call.id))
     }
 
     /// Passes the chair's answer to the item that waits for it. It fills in the illegible figures of the sheet's
     /// readings.
-    pub(crate) fn answer(
+    pub(crate) fn record_answer(
         &mut self,
         id: ItemId,
         about: ItemId,
         figures: BTreeMap<String, String>,
         answer_text: &str,
-    ) -> Result<Answer, Stop> {
-        self.rows.require(RuleChange::SettledReadings)?;
-        let mut call = self.own_item(id)?;
+    ) -> Result<Answer, Failure> {
+        self.rows.require_rule(RuleChange::SettledReadings)?;
+        let mut call = self.held_item(id)?;
         check_cells(&figures)?;
         let is_about_item = |remark: &Remark| {
             remark
@@ -93,16 +93,16 @@ impl<T: Tables> Author<'_, '_, T> {
             item.answers.extend(figures);
             item.waits_for = None;
             if !answer_text.is_empty() {
-                remark(&mut item, Some(self.person.number), answer_text)?;
+                add_remark(&mut item, Some(self.person.number), answer_text)?;
             }
             self.rows.put_item(&item);
         }
         // The call stays open if she has questions of her own.
-        let is_over = call.only_asks
+        let is_finished = call.only_asks
             && call.asked.is_empty()
             && !call.remarks.iter().any(|remark| remark.is_question);
         self.rows.put_item(&call);
-        if is_over {
+        if is_finished {
             return self.end(id, &Ending::Settled);
         }
         Ok(Answer::DONE)
@@ -114,18 +114,18 @@ impl<T: Tables> Rows<'_, T> {
     /// call.
     fn question_call(&mut self, unit: String, only_asks: bool) -> Result<Item, Fault> {
         let calls = if only_asks {
-            self.all(ENDED)?
+            self.all(ENDED_ITEMS)?
         } else {
             Vec::new()
         };
-        let earlier = calls.into_iter().rev().find_map(|item| {
+        let last_contact = calls.into_iter().rev().find_map(|item| {
             let is_same_chair = item.is_chair_call() && item.unit.as_ref() == Some(&unit);
             let ItemContent::Call { phone, caller, .. } = item.matter else {
                 return None;
             };
             (is_same_chair && !phone.is_empty()).then_some((phone, caller))
         });
-        let (phone, caller) = earlier.unwrap_or_default();
+        let (phone, caller) = last_contact.unwrap_or_default();
         let content = ItemContent::call(phone, caller, Caller::Chair);
         let mut call = self.new_item(content, Some(unit))?;
         call.only_asks = only_asks;

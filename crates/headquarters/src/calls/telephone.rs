@@ -7,14 +7,14 @@ use receipt::VoucherCode;
 use crate::answer::{Answer, Refusal};
 use crate::command::Contact;
 use crate::item_id::ItemId;
-use crate::items::lifecycle::remark;
-use crate::people::staff::{Author, line};
+use crate::items::lifecycle::add_remark;
+use crate::people::staff::{Author, check_line};
 use crate::state::item::{Caller, Ending, Item, ItemContent};
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Creates a call for the person who is on the author's telephone now.
-    pub(crate) fn take_call(&mut self) -> Result<Answer, Stop> {
+    pub(crate) fn start_call(&mut self) -> Result<Answer, Failure> {
         self.require_separate_entries()?;
         self.rows.release_item(self.person.number)?;
         let content = ItemContent::call(String::new(), String::new(), Caller::Other);
@@ -24,9 +24,14 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Checks the caller's code, which proves her precinct. If her precinct also has a call in the queue, the two calls
     /// become one, which keeps everything that was typed.
-    pub(crate) fn identify(&mut self, id: ItemId, unit: &str, code: &str) -> Result<Answer, Stop> {
+    pub(crate) fn identify(
+        &mut self,
+        id: ItemId,
+        unit: &str,
+        code: &str,
+    ) -> Result<Answer, Failure> {
         self.require_separate_entries()?;
-        let mut item = self.own_item(id)?;
+        let mut item = self.held_item(id)?;
         let unit = self.rows.known_unit(unit)?;
         let code = VoucherCode::parse(code)
             .map_err(|error| Refusal::malformed(format!("ask for the code again: {error}")))?;
@@ -38,8 +43,8 @@ impl<T: Tables> Author<'_, '_, T> {
             return Err(Refusal::malformed(what).into());
         }
         let unit = unit.to_string();
-        if let Some(waiting) = self.waiting_call(&unit, id)? {
-            item = self.merge_calls(item, waiting);
+        if let Some(queued_call) = self.waiting_call(&unit, id)? {
+            item = self.merge_calls(item, queued_call);
             self.take(&mut item)?;
         }
         if item.unit.as_ref() != Some(&unit) {
@@ -57,31 +62,31 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Records the caller's name and number.
-    pub(crate) fn set_contact(&mut self, id: ItemId, contact: Contact) -> Result<Answer, Stop> {
+    pub(crate) fn set_contact(&mut self, id: ItemId, contact: Contact) -> Result<Answer, Failure> {
         self.require_separate_entries()?;
-        let mut item = self.own_item(id)?;
+        let mut item = self.held_item(id)?;
         let ItemContent::Call { phone, caller, .. } = &mut item.matter else {
             return Err(Refusal::malformed("this is not a call").into());
         };
-        (*phone, *caller) = (line(contact.phone)?, line(contact.caller)?);
+        (*phone, *caller) = (check_line(contact.phone)?, check_line(contact.caller)?);
         self.rows.put_item(&item);
         Ok(Answer::with(id))
     }
 
     /// Adds a note for the next person who works on the item.
-    pub(crate) fn add_note(&mut self, id: ItemId, text: &str) -> Result<Answer, Stop> {
+    pub(crate) fn add_note(&mut self, id: ItemId, text: &str) -> Result<Answer, Failure> {
         self.require_separate_entries()?;
-        let mut item = self.own_item(id)?;
-        remark(&mut item, Some(self.person.number), text)?;
-        if let Some(added) = item.remarks.last_mut() {
-            added.at = Some(self.rows.now);
+        let mut item = self.held_item(id)?;
+        add_remark(&mut item, Some(self.person.number), text)?;
+        if let Some(new_remark) = item.remarks.last_mut() {
+            new_remark.at = Some(self.rows.now);
         }
         self.rows.put_item(&item);
         Ok(Answer::with(id))
     }
 
     /// Refuses the act until all nodes support it.
-    fn require_separate_entries(&self) -> Result<(), Stop> {
+    fn require_separate_entries(&self) -> Result<(), Failure> {
         if self.rows.follows(RuleChange::SeparateEntries)? {
             return Ok(());
         }
@@ -91,13 +96,13 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Another open call of this precinct's chair, unless a person who is present works on it.
     fn waiting_call(&self, unit: &str, except_id: ItemId) -> Result<Option<Item>, Fault> {
-        let present = self.rows.present()?;
-        let call = self.rows.call_of(unit)?;
+        let present = self.rows.present_people()?;
+        let call = self.rows.open_call_of(unit)?;
         Ok(call.filter(|call| call.id != except_id && !call.is_being_worked_on(&present)))
     }
 
     /// Merges the new call into the waiting one, which continues.
-    fn merge_calls(&mut self, new_call: Item, mut waiting: Item) -> Item {
+    fn merge_calls(&mut self, new_call: Item, mut queued_call: Item) -> Item {
         if let (
             ItemContent::Call { phone, caller, .. },
             ItemContent::Call {
@@ -105,7 +110,7 @@ impl<T: Tables> Author<'_, '_, T> {
                 caller: old_caller,
                 ..
             },
-        ) = (&new_call.matter, &mut waiting.matter)
+        ) = (&new_call.matter, &mut queued_call.matter)
         {
             if !phone.is_empty() {
                 old_phone.clone_from(phone);
@@ -114,11 +119,11 @@ impl<T: Tables> Author<'_, '_, T> {
                 old_caller.clone_from(caller);
             }
         }
-        waiting.remarks.extend(new_call.remarks.iter().cloned());
+        queued_call.remarks.extend(new_call.remarks.iter().cloned());
         if new_call.typed.is_some() {
-            waiting.typed.clone_from(&new_call.typed);
+            queued_call.typed.clone_from(&new_call.typed);
         }
         self.rows.close(new_call, None, Ending::Settled);
-        waiting
+        queued_call
     }
 }

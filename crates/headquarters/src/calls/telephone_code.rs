@@ -28,14 +28,14 @@ pub struct FoundCode {
 }
 
 impl<T: Tables> Headquarters<'_, T> {
-    /// Finds the voucher that begins with `typed`. None if there is no such voucher, or if more has to be typed. If the
+    /// Finds the voucher that begins with `code_prefix`. None if there is no such voucher, or if more has to be typed. If the
     /// precinct is known, `unit` names it, and fewer symbols are enough.
     pub fn find_code(
         &self,
-        typed: &str,
+        code_prefix: &str,
         unit: Option<&str>,
     ) -> Result<Result<Option<FoundCode>, Refusal>, Fault> {
-        let codes = match VoucherCode::beginning_with(typed) {
+        let codes = match VoucherCode::beginning_with(code_prefix) {
             Ok(codes) => codes,
             Err(error) => return Ok(Err(Refusal::malformed(error.to_string()))),
         };
@@ -54,9 +54,9 @@ impl<T: Tables> Headquarters<'_, T> {
         let pairs = codes
             .iter()
             .flat_map(|code| units.iter().map(move |unit| (unit, code, code.hash(unit))));
-        let found = pairs.into_iter().find(|(_, _, hash)| hashes.contains(hash));
+        let matched_code = pairs.into_iter().find(|(_, _, hash)| hashes.contains(hash));
         let roster = self.rows.ledger().shared_roster()?;
-        Ok(Ok(found.map(|(unit, code, hash)| {
+        Ok(Ok(matched_code.map(|(unit, code, hash)| {
             let roster_unit = roster.as_ref().and_then(|roster| roster.unit(unit));
             let used = vouchers
                 .iter()

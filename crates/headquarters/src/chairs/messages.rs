@@ -21,21 +21,21 @@ use crate::people::staff::Author;
 use crate::signed::{Signable, parse};
 use crate::state::item::{Ending, Item, ItemContent};
 use crate::state::person::{PersonNumber, Role};
-use crate::state::rows::{Kind, Rows};
-use crate::stop::Stop;
+use crate::state::rows::{RowKind, Rows};
+use crate::stop::Failure;
 use crate::view::Headquarters;
 
 /// Messages to chairs, by their numbers.
-pub(crate) const MESSAGES: Kind<SentMessage> = Kind::new("work/message/");
+pub(crate) const MESSAGES: RowKind<SentMessage> = RowKind::new("work/message/");
 
 /// The longest message and the longest question, in bytes. This fits on a phone's screen.
-const LONGEST_MESSAGE: usize = 1_000;
+const MAX_MESSAGE_BYTES: usize = 1_000;
 
 /// Most questions of one chair that may wait at the same time.
 const MAX_QUESTIONS: usize = 5;
 
 /// The prefix of every leaf that enrols a key.
-const ENROLMENT: &[u8] = b"precinct-tally/enrol/";
+const ENROLMENT_PREFIX: &[u8] = b"precinct-tally/enrol/";
 
 /// A text for chairs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -170,27 +170,27 @@ impl<T: Tables> Headquarters<'_, T> {
 impl<T: Tables> Author<'_, '_, T> {
     /// Sends a message that the author has signed. If it answers the question that the author works on, that question
     /// ends.
-    pub(crate) fn send_message(&mut self, note: String) -> Result<Answer, Stop> {
-        self.rows.require(RuleChange::Chairs)?;
+    pub(crate) fn send_message(&mut self, note: String) -> Result<Answer, Failure> {
+        self.rows.require_rule(RuleChange::Chairs)?;
         let (message, key) = self.signed_message(&note)?;
         check_message(&message.text)?;
-        let current = self.rows.current_item(self.person.number)?;
-        let answered = match &message.to {
-            Addressees::Unit(unit) => current.filter(|item| item.unit.as_ref() == Some(unit)),
+        let held_item = self.rows.current_item(self.person.number)?;
+        let answered_item = match &message.to {
+            Addressees::Unit(unit) => held_item.filter(|item| item.unit.as_ref() == Some(unit)),
             Addressees::All | Addressees::County(_) | Addressees::NotReported => None,
         };
-        if answered.is_none() {
+        if answered_item.is_none() {
             self.require_role(Role::Supervisor)?;
         }
         let enrolment = self.rows.enrolment_of(&key)?;
-        let to = self.rows.units_of(&message.to)?;
-        let earlier = self.rows.all(MESSAGES)?;
-        if earlier.iter().any(|sent| sent.note == note) {
+        let to = self.rows.addressed_units(&message.to)?;
+        let sent_messages = self.rows.all(MESSAGES)?;
+        if sent_messages.iter().any(|sent| sent.note == note) {
             // The same message came again. Chairs must not get it twice.
             return Ok(Answer::DONE);
         }
-        let last = earlier.last().map(|sent| sent.number);
-        let number = last.unwrap_or_default().saturating_add(1);
+        let last_number = sent_messages.last().map(|sent| sent.number);
+        let number = last_number.unwrap_or_default().saturating_add(1);
         let sent = SentMessage {
             number,
             note,
@@ -200,20 +200,20 @@ impl<T: Tables> Author<'_, '_, T> {
             to,
         };
         self.rows.put(MESSAGES, &format!("{number:020}"), &sent);
-        match answered {
+        match answered_item {
             Some(item) => self.close_questions(item),
             None => Ok(Answer::DONE),
         }
     }
 
     /// Parses a message and finds the author's key that has signed it.
-    fn signed_message(&self, note: &str) -> Result<(ChairMessage, String), Stop> {
+    fn signed_message(&self, note: &str) -> Result<(ChairMessage, String), Failure> {
         let ledger = self.rows.ledger();
         let in_force = ledger.keys_of(self.person.role.signs_as())?;
         let own_keys = self.person.keys.iter().filter(|key| in_force.contains(key));
         let mut refusal = Refusal::BadSignature;
         for key in own_keys {
-            match Stop::separate(self.rows.verify(note, 1, |_| Ok(vec![key.clone()])))? {
+            match Failure::split_refusal(self.rows.verify(note, 1, |_| Ok(vec![key.clone()])))? {
                 Ok((message, _)) => return Ok((message, key.clone())),
                 Err(why) => refusal = why,
             }
@@ -223,7 +223,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Ends the questions of a chair. Her call stays open if she wants to be called or headquarters has a question to
     /// her.
-    fn close_questions(&mut self, mut item: Item) -> Result<Answer, Stop> {
+    fn close_questions(&mut self, mut item: Item) -> Result<Answer, Failure> {
         let has_only_questions = !item.asked.is_empty()
             && matches!(&item.matter, ItemContent::Call { phone, .. } if phone.is_empty())
             && !item.remarks.iter().any(|remark| remark.is_question);
@@ -239,8 +239,8 @@ impl<T: Tables> Author<'_, '_, T> {
 
 impl<T: Tables> Rows<'_, T> {
     /// Adds a chair's question to the call that she waits for, or to a new one.
-    pub(crate) fn add_question(&mut self, unit: String, question: String) -> Result<Item, Stop> {
-        self.require(RuleChange::Chairs)?;
+    pub(crate) fn add_question(&mut self, unit: String, question: String) -> Result<Item, Failure> {
+        self.require_rule(RuleChange::Chairs)?;
         check_message(&question)?;
         let mut item = self.call_to_chair(unit)?;
         if item.asked.len() >= MAX_QUESTIONS {
@@ -254,13 +254,13 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// The hash of the leaf that enrols a key. Keys are enrolled before caucus night, so it is among the first leaves.
-    fn enrolment_of(&self, key: &str) -> Result<String, Stop> {
+    fn enrolment_of(&self, key: &str) -> Result<String, Failure> {
         let ledger = self.ledger();
         for index in 0..ledger.tree_size()?.get() {
             let Some(entry) = ledger.leaf(LeafIndex::new(index))? else {
                 continue;
             };
-            if entry.starts_with(ENROLMENT)
+            if entry.starts_with(ENROLMENT_PREFIX)
                 && let Ok((Leaf::Enrol(enrol), _)) = Leaf::parse_entry(&entry)
                 && enrol.key.to_string() == key
             {
@@ -270,7 +270,7 @@ impl<T: Tables> Rows<'_, T> {
         Err(Refusal::BadSignature.into())
     }
 
-    fn units_of(&self, to: &Addressees) -> Result<BTreeSet<String>, Stop> {
+    fn addressed_units(&self, to: &Addressees) -> Result<BTreeSet<String>, Failure> {
         let ledger = self.ledger();
         let mut units = BTreeSet::new();
         for unit in ledger.units()? {
@@ -296,8 +296,8 @@ fn check_message(text: &str) -> Result<(), Refusal> {
     if text.trim().is_empty() {
         return Err(Refusal::malformed("the text is empty"));
     }
-    if text.len() > LONGEST_MESSAGE {
-        let what = format!("the text has more than {LONGEST_MESSAGE} bytes");
+    if text.len() > MAX_MESSAGE_BYTES {
+        let what = format!("the text has more than {MAX_MESSAGE_BYTES} bytes");
         return Err(Refusal::malformed(what));
     }
     crate::people::staff::check_printable(&text.replace('\n', " "))

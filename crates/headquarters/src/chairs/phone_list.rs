@@ -12,21 +12,21 @@ use ledger::{Fault, RuleChange, RuleLevel, Tables};
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
-use crate::people::staff::{Author, line};
+use crate::people::staff::{Author, check_line};
 use crate::signed::Signable;
 use crate::state::item::{Caller, Item, ItemContent};
 use crate::state::person::Role;
-use crate::state::rows::{Kind, Rows};
-use crate::stop::Stop;
+use crate::state::rows::{RowKind, Rows};
+use crate::stop::Failure;
 
 /// The phone numbers and progress of chairs, by precinct.
-pub(crate) const CHAIRS: Kind<Chair> = Kind::new("work/chair/");
+pub(crate) const CHAIRS: RowKind<Chair> = RowKind::new("work/chair/");
 
 /// Most people that a list may name for one precinct.
 const MAX_PEOPLE: usize = 10;
 
 /// How long after the end of her caucus a chair who has not reported counts as late.
-const LATE_MS: u64 = 45 * 60 * 1000;
+const LATE_AFTER_MS: u64 = 45 * 60 * 1000;
 
 /// A part of the chairs' phone list. Precincts that are not in it keep what was listed before.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -131,8 +131,8 @@ pub struct CallOfChair {
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Adds calls to these chairs to the queue. A chair who already waits for a call keeps that one.
-    pub(crate) fn call_chairs(&mut self, units: &[String]) -> Result<Answer, Stop> {
-        self.rows.require(RuleChange::Chairs)?;
+    pub(crate) fn call_chairs(&mut self, units: &[String]) -> Result<Answer, Failure> {
+        self.rows.require_rule(RuleChange::Chairs)?;
         if !self.person.role.calls_people() {
             return Err(Refusal::NotYours.into());
         }
@@ -158,26 +158,26 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Applies a registrar's list.
-    pub(crate) fn list_chairs(&mut self, note: &str) -> Result<Answer, Stop> {
-        self.require(RuleChange::Chairs)?;
+    pub(crate) fn apply_chair_list(&mut self, note: &str) -> Result<Answer, Failure> {
+        self.require_rule(RuleChange::Chairs)?;
         let list: ChairList = self.verify_registrars(note, 1)?;
         self.check_list_time(list.time)?;
-        for listed in list.chairs {
-            let unit = self.known_unit(&listed.unit)?.to_string();
+        for entry in list.chairs {
+            let unit = self.known_unit(&entry.unit)?.to_string();
             let mut chair = self.chair(&unit)?;
             if chair.listed > list.time {
                 return Err(Refusal::malformed("a later list is loaded already").into());
             }
-            if listed.people.len() > MAX_PEOPLE {
+            if entry.people.len() > MAX_PEOPLE {
                 let what = format!("the list names more than {MAX_PEOPLE} people for `{unit}`");
                 return Err(Refusal::malformed(what).into());
             }
             chair.people.clear();
-            for ChairContact { name, phone } in listed.people {
-                let (name, phone) = (line(name)?, line(phone)?);
+            for ChairContact { name, phone } in entry.people {
+                let (name, phone) = (check_line(name)?, check_line(phone)?);
                 chair.people.push(ChairContact { name, phone });
             }
-            (chair.ends, chair.listed) = (listed.ends, list.time);
+            (chair.ends, chair.listed) = (entry.ends, list.time);
             self.put(CHAIRS, &unit, &chair);
         }
         Ok(Answer::DONE)
@@ -189,10 +189,10 @@ impl<T: Tables> Rows<'_, T> {
         unit: &str,
         practised: bool,
         read: u64,
-    ) -> Result<Answer, Stop> {
-        self.require(RuleChange::Chairs)?;
-        let before = self.chair(unit)?;
-        let mut chair = before.clone();
+    ) -> Result<Answer, Failure> {
+        self.require_rule(RuleChange::Chairs)?;
+        let old_chair = self.chair(unit)?;
+        let mut chair = old_chair.clone();
         let now = self.now;
         chair.opened.get_or_insert(now);
         if self.follows(RuleLevel::TASKS_FOLLOW_LOG)? {
@@ -202,7 +202,7 @@ impl<T: Tables> Rows<'_, T> {
             chair.practised.get_or_insert(now);
         }
         chair.read = chair.read.max(read);
-        if chair != before {
+        if chair != old_chair {
             self.put(CHAIRS, unit, &chair);
         }
         Ok(Answer::DONE)
@@ -213,7 +213,7 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn chair_view(&self, unit: &UnitId) -> Result<ChairView, Fault> {
         let chair = self.chair(unit.as_str())?;
         let reported = self.ledger().head(unit)?.is_some();
-        let is_overdue = |ends: u64| self.now >= ends.saturating_add(LATE_MS);
+        let is_overdue = |ends: u64| self.now >= ends.saturating_add(LATE_AFTER_MS);
         Ok(ChairView {
             unit: unit.to_string(),
             people: chair.people,
@@ -230,7 +230,7 @@ impl<T: Tables> Rows<'_, T> {
     /// The open call of a unit's chair, or a new one. A new call needs no number, because the chairs' phone list has
     /// hers.
     pub(crate) fn call_to_chair(&mut self, unit: String) -> Result<Item, Fault> {
-        if let Some(call) = self.call_of(&unit)? {
+        if let Some(call) = self.open_call_of(&unit)? {
             return Ok(call);
         }
         let content = ItemContent::call(String::new(), String::new(), Caller::Chair);

@@ -20,26 +20,26 @@ impl<T: Tables> Headquarters<'_, T> {
             .map(|county| (county.id.as_str(), county.name.as_str()))
             .collect();
         let rules = self.rows.ledger().shared_rules()?;
-        let present = self.rows.present()?;
-        let calls = self.rows.open_in(Queue::Calls)?;
-        let of_chairs = calls.into_iter().filter(Item::is_chair_call);
-        let mut calls: BTreeMap<String, Item> = of_chairs
+        let present = self.rows.present_people()?;
+        let calls = self.rows.open_items_in(Queue::Calls)?;
+        let chair_calls = calls.into_iter().filter(Item::is_chair_call);
+        let mut calls: BTreeMap<String, Item> = chair_calls
             .filter_map(|call| Some((call.unit.clone()?, call)))
             .collect();
         let mut views = Vec::new();
         for unit in roster.precincts() {
             let mut view = self.rows.chair_view(&unit.id)?;
-            let area = unit.kind.area();
+            let county_id = unit.kind.area();
             view.name.clone_from(&unit.name);
-            area.clone_into(&mut view.county_id);
+            county_id.clone_into(&mut view.county_id);
             let pools = rules.iter().flat_map(|rules| rules.pools());
-            let pool = pools.filter(|pool| pool.id.as_str() == area);
+            let pool = pools.filter(|pool| pool.id.as_str() == county_id);
             let mut names = counties
-                .get(area)
+                .get(county_id)
                 .copied()
                 .into_iter()
                 .chain(pool.map(|pool| pool.name.as_str()));
-            let county = names.next().unwrap_or(area);
+            let county = names.next().unwrap_or(county_id);
             county.clone_into(&mut view.county);
             if let Some(call) = calls.remove(unit.id.as_str()) {
                 let by = self.rows.name_of(call.worker(&present))?;

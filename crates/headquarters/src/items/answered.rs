@@ -6,22 +6,22 @@ use ledger::{Fault, Tables};
 
 use crate::queue::Queue;
 use crate::state::item::{Ending, Item};
-use crate::state::rows::{OPEN, Rows};
+use crate::state::rows::{OPEN_ITEMS, Rows};
 
 impl<T: Tables> Rows<'_, T> {
     /// The open items, without those that a new report has ended.
     pub(crate) fn open_items(&self) -> Result<Vec<Item>, Fault> {
-        let mut open = Vec::new();
-        for item in self.all(OPEN)? {
+        let mut open_items = Vec::new();
+        for item in self.all(OPEN_ITEMS)? {
             if !self.is_ended_by_report(&item)? {
-                open.push(item);
+                open_items.push(item);
             }
         }
-        Ok(open)
+        Ok(open_items)
     }
 
     /// The open items of one queue.
-    pub(crate) fn open_in(&self, queue: Queue) -> Result<Vec<Item>, Fault> {
+    pub(crate) fn open_items_in(&self, queue: Queue) -> Result<Vec<Item>, Fault> {
         let mut items = self.open_items()?;
         items.retain(|item| item.queue() == queue);
         Ok(items)
@@ -29,19 +29,19 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Moves the items that a new report has ended to the ended ones, and returns the others.
     pub(crate) fn close_answered(&mut self) -> Result<Vec<Item>, Fault> {
-        let mut open = Vec::new();
-        for item in self.all(OPEN)? {
+        let mut open_items = Vec::new();
+        for item in self.all(OPEN_ITEMS)? {
             if self.is_ended_by_report(&item)? {
                 self.close(item, None, Ending::Settled);
             } else {
-                open.push(item);
+                open_items.push(item);
             }
         }
-        Ok(open)
+        Ok(open_items)
     }
 
     /// The leaf of the current report of an item's precinct; 0 if there is none.
-    pub(crate) fn report_of(&self, item: &Item) -> Result<u64, Fault> {
+    pub(crate) fn current_report(&self, item: &Item) -> Result<u64, Fault> {
         let head = item
             .unit_id()
             .map_or(Ok(None), |unit| self.ledger().head(&unit))?;
@@ -51,7 +51,7 @@ impl<T: Tables> Rows<'_, T> {
     /// Whether another report counts than the one that an item's questions are about.
     pub(crate) fn is_answered_by_report(&self, item: &Item) -> Result<bool, Fault> {
         item.questioned_report
-            .map_or(Ok(false), |leaf| Ok(self.report_of(item)? != leaf))
+            .map_or(Ok(false), |leaf| Ok(self.current_report(item)? != leaf))
     }
 
     /// An item stays if somebody works on it or has signed it, or if the chair wants a call for another reason.

@@ -7,25 +7,25 @@ use receipt::VoucherCode;
 
 use crate::answer::{Answer, Refusal};
 use crate::command::{Mail, MailedImage, NewCall};
-use crate::items::lifecycle::{LONGEST_TEXT, remark};
-use crate::people::staff::{Author, line};
+use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
+use crate::people::staff::{Author, check_line};
 use crate::photos::limits;
 use crate::queue::Queue;
 use crate::signed::{ChairRequest, Wish};
 use crate::state::item::{Caller, DisplaySettings, Ending, Image, Item, ItemContent, Message};
 use crate::state::person::Role;
 use crate::state::rows::{IMAGES, KnownImage, Rows, SOURCES};
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 /// The largest accepted image, in bytes. Pages and the mailbox's program shrink larger ones.
-const LARGEST_IMAGE: u64 = 12 << 20;
+const MAX_IMAGE_BYTES: u64 = 12 << 20;
 
 /// Most images of one item.
 const MAX_IMAGES: usize = 16;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Adds a call that came by telephone.
-    pub(crate) fn queue_call(&mut self, call: NewCall) -> Result<Answer, Stop> {
+    pub(crate) fn queue_call(&mut self, call: NewCall) -> Result<Answer, Failure> {
         let unit = call.unit.map(|unit| self.rows.known_unit(&unit));
         let mut item = match (unit.transpose()?, &call.voucher) {
             (Some(unit), Some(code)) => {
@@ -39,38 +39,41 @@ impl<T: Tables> Author<'_, '_, T> {
                     .put_chair_call(unit.to_string(), call.phone, call.caller)?
             }
             (unit, None | Some(_)) => {
-                let content =
-                    ItemContent::call(line(call.phone)?, line(call.caller)?, Caller::Other);
+                let content = ItemContent::call(
+                    check_line(call.phone)?,
+                    check_line(call.caller)?,
+                    Caller::Other,
+                );
                 self.rows
                     .new_item(content, unit.map(|unit| unit.to_string()))?
             }
         };
-        remark(&mut item, Some(self.person.number), "put in by telephone")?;
+        add_remark(&mut item, Some(self.person.number), "put in by telephone")?;
         self.rows.put_item(&item);
         Ok(Answer::with(item.id))
     }
 
     /// Adds a message as an item. If the message is fetched again, it does not become a second item.
-    pub(crate) fn mail(&mut self, mail: Mail) -> Result<Answer, Stop> {
+    pub(crate) fn add_mail(&mut self, mail: Mail) -> Result<Answer, Failure> {
         self.require_role(Role::Mailbox)?;
         if let Some(item) = self.rows.get(SOURCES, &mail.hash)? {
             return Ok(Answer::with(item));
         }
-        if mail.text.len() > LONGEST_TEXT {
+        if mail.text.len() > MAX_TEXT_BYTES {
             return Err(Refusal::malformed("the text is too long").into());
         }
         let message = Message {
-            sender: line(mail.sender)?,
-            subject: line(mail.subject)?,
+            sender: check_line(mail.sender)?,
+            subject: check_line(mail.subject)?,
             text: mail.text,
         };
         // An unknown precinct is only a wrong guess. An unreadable state is an error.
-        let guess = mail.unit.map(|unit| self.rows.known_unit(&unit));
-        let unit = Stop::separate(guess.transpose())?.unwrap_or_default();
+        let unit_guess = mail.unit.map(|unit| self.rows.known_unit(&unit));
+        let unit = Failure::split_refusal(unit_guess.transpose())?.unwrap_or_default();
         let unit = unit.map(|unit| unit.to_string());
         let mut item = self.rows.new_photo(Some(message), mail.images, unit)?;
         for text in &mail.remarks {
-            remark(&mut item, None, text)?;
+            add_remark(&mut item, None, text)?;
         }
         self.rows.put_item(&item);
         self.rows.put(SOURCES, &mail.hash, &item.id);
@@ -80,11 +83,11 @@ impl<T: Tables> Author<'_, '_, T> {
 
 impl<T: Tables> Rows<'_, T> {
     /// Carries out a chair's request.
-    pub(crate) fn take_request(
+    pub(crate) fn handle_request(
         &mut self,
         request: ChairRequest,
         note: &str,
-    ) -> Result<Answer, Stop> {
+    ) -> Result<Answer, Failure> {
         let source = match &request.wish {
             // A phone that was closed in between signs a new request when it sends the same photographs again. They are
             // therefore identified by the unit and their hashes.
@@ -109,10 +112,10 @@ impl<T: Tables> Rows<'_, T> {
             Wish::NoCall => {
                 // A call stays open if somebody has already taken down its figures.
                 let keeps_readings = self.follows(RuleChange::SeparateEntries)?;
-                let open = self.call_of(&unit)?.filter(|item| {
+                let idle_call = self.open_call_of(&unit)?.filter(|item| {
                     item.holder.is_none() && (!keeps_readings || item.readings.is_empty())
                 });
-                let Some(item) = open else {
+                let Some(item) = idle_call else {
                     return Ok(Answer::DONE);
                 };
                 let id = item.id;
@@ -135,9 +138,9 @@ impl<T: Tables> Rows<'_, T> {
         unit: String,
         phone: String,
         caller: String,
-    ) -> Result<Item, Stop> {
-        let content = ItemContent::call(line(phone)?, line(caller)?, Caller::Chair);
-        match self.call_of(&unit)? {
+    ) -> Result<Item, Failure> {
+        let content = ItemContent::call(check_line(phone)?, check_line(caller)?, Caller::Chair);
+        match self.open_call_of(&unit)? {
             Some(mut item) => {
                 item.matter = content;
                 // She now wants to be called herself, so the call must not end with the last answer.
@@ -154,29 +157,29 @@ impl<T: Tables> Rows<'_, T> {
         mail: Option<Message>,
         images: Vec<MailedImage>,
         unit: Option<String>,
-    ) -> Result<Item, Stop> {
+    ) -> Result<Item, Failure> {
         if images.len() > MAX_IMAGES {
             let what = format!("more than {MAX_IMAGES} images");
             return Err(Refusal::malformed(what).into());
         }
         let from = if self.follows(RuleChange::PhotographLimits)? {
-            let from = limits::origin(mail.as_ref(), unit.as_deref());
-            self.check_volume(&from, &images)?;
+            let from = limits::quota_owner(mail.as_ref(), unit.as_deref());
+            self.check_quotas(&from, &images)?;
             Some(from)
         } else {
             None
         };
-        let mut accepted = Vec::with_capacity(images.len());
+        let mut new_images = Vec::with_capacity(images.len());
         for image in images {
             let is_valid = b64::decode_hash(&image.hash).is_some()
-                && image.bytes <= LARGEST_IMAGE
+                && image.bytes <= MAX_IMAGE_BYTES
                 && image.media_type.len() <= 64;
             if !is_valid {
                 return Err(
                     Refusal::malformed("an image has no valid hash or is too large").into(),
                 );
             }
-            accepted.push(Image {
+            new_images.push(Image {
                 stored: self.is_stored(&image.hash)?,
                 hash: image.hash,
                 media_type: image.media_type,
@@ -184,7 +187,7 @@ impl<T: Tables> Rows<'_, T> {
                 shown: DisplaySettings::default(),
             });
         }
-        for image in accepted.iter().filter(|image| !image.stored) {
+        for image in new_images.iter().filter(|image| !image.stored) {
             self.put_image(&KnownImage {
                 hash: image.hash.clone(),
                 bytes: image.bytes,
@@ -193,12 +196,12 @@ impl<T: Tables> Rows<'_, T> {
                 shown: DisplaySettings::default(),
             });
         }
-        let images = accepted;
+        let images = new_images;
         Ok(self.new_item(ItemContent::Photo { mail, images }, unit)?)
     }
 
     /// Marks an image as stored, in every open photo item that displays it.
-    pub(crate) fn mark_stored(&mut self, hash: &str) -> Result<Answer, Stop> {
+    pub(crate) fn mark_stored(&mut self, hash: &str) -> Result<Answer, Failure> {
         let known = self.get(IMAGES, hash)?.ok_or(Refusal::NoItem)?;
         if known.stored {
             return Ok(Answer::DONE);
@@ -207,7 +210,7 @@ impl<T: Tables> Rows<'_, T> {
             stored: true,
             ..known
         });
-        for mut item in self.open_in(Queue::Photos)? {
+        for mut item in self.open_items_in(Queue::Photos)? {
             let ItemContent::Photo { images, .. } = &mut item.matter else {
                 continue;
             };

@@ -14,58 +14,59 @@ use crate::state::call_order;
 use crate::state::item::{End, Ending, Holder, Item, ItemContent};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::{Rows, SESSIONS};
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Gives the author the next item of a queue. An author who already works on an item gets that one.
-    pub(crate) fn next(&mut self, queue: Option<Queue>) -> Result<Answer, Stop> {
-        let me = &self.person;
-        if let Some(current) = self.rows.current_item(me.number)? {
+    pub(crate) fn take_next(&mut self, queue: Option<Queue>) -> Result<Answer, Failure> {
+        let author = &self.person;
+        if let Some(current) = self.rows.current_item(author.number)? {
             return Ok(Answer::with(current.id));
         }
-        if let Some(mut reserved) = self.rows.given_to(me.number)? {
-            return self.take(&mut reserved);
+        if let Some(mut reserved_item) = self.rows.given_to(author.number)? {
+            return self.take(&mut reserved_item);
         }
         let items = self.rows.close_answered()?;
-        let queue = queue.unwrap_or_else(|| me.serves());
-        let (now, present) = (self.rows.now, self.rows.present()?);
+        let queue = queue.unwrap_or_else(|| author.serves());
+        let (now, present) = (self.rows.now, self.rows.present_people()?);
         let has_separate_entries = self.rows.follows(RuleChange::SeparateEntries)?;
         let has_settled_readings = self.rows.follows(RuleChange::SettledReadings)?;
-        let may_take_from = |owner| owner == me.number || !present.contains(&owner);
+        let may_take_from = |owner| owner == author.number || !present.contains(&owner);
         let is_eligible = |item: &&Item| {
             item.queue() == queue
                 && !item.is_being_worked_on(&present)
                 && item.not_before <= now
                 && item.is_whole()
                 && item.reserved_for(now).is_none_or(may_take_from)
-                && (!item.for_supervisor || me.role == Role::Supervisor)
+                && (!item.for_supervisor || author.role == Role::Supervisor)
                 && match item.matter {
                     ItemContent::Call { .. } if has_separate_entries => {
-                        item.is_open_to(me.number, &present)
+                        item.can_be_taken_by(author.number, &present)
                     }
                     ItemContent::Photo { .. } | ItemContent::Review { .. }
                         if has_settled_readings =>
                     {
-                        item.is_open_to(me.number, &present) && !item.waits_for_chair(&items)
+                        item.can_be_taken_by(author.number, &present)
+                            && !item.waits_for_chair(&items)
                     }
                     ItemContent::Call { .. }
                     | ItemContent::Listen { .. }
                     | ItemContent::Photo { .. }
-                    | ItemContent::Review { .. } => item.reading_of(me.number).is_none(),
+                    | ItemContent::Review { .. } => item.reading_of(author.number).is_none(),
                 }
         };
-        let first = match queue {
+        let next_id = match queue {
             Queue::Calls => {
                 let is_listener = |item: &&Item| matches!(item.matter, ItemContent::Listen { .. });
-                let signs_first = self.rows.follows(RuleChange::SignaturesFirst)?;
+                let prefers_signing = self.rows.follows(RuleChange::SignaturesFirst)?;
                 let needs_signature =
-                    |item: &&Item| signs_first && item.reading_of(me.number).is_some();
-                let eligible = || items.iter().filter(is_eligible);
-                match eligible()
+                    |item: &&Item| prefers_signing && item.reading_of(author.number).is_some();
+                let eligible_items = || items.iter().filter(is_eligible);
+                match eligible_items()
                     .find(is_listener)
-                    .or_else(|| eligible().find(needs_signature))
+                    .or_else(|| eligible_items().find(needs_signature))
                 {
-                    Some(urgent) => Some(urgent.id),
+                    Some(urgent_item) => Some(urgent_item.id),
                     None => self
                         .rows
                         .next_call(&items, &present, |item| is_eligible(&item))?,
@@ -74,27 +75,27 @@ impl<T: Tables> Author<'_, '_, T> {
             Queue::Photos => self.rows.next_photo(items.iter().filter(is_eligible))?,
             Queue::Review => items.iter().find(is_eligible).map(|item| item.id),
         };
-        if first.is_none()
+        if next_id.is_none()
             && queue == Queue::Review
             && has_settled_readings
             && let Some(unit) = self.rows.next_unit_to_review(&items)?
         {
             return self.start_review(unit);
         }
-        let Some(mut item) = items.into_iter().find(|item| Some(item.id) == first) else {
+        let Some(mut item) = items.into_iter().find(|item| Some(item.id) == next_id) else {
             return Ok(Answer::DONE);
         };
         self.take(&mut item)
     }
 
     /// Gives an item to the author, and answers with it.
-    pub(crate) fn take(&mut self, item: &mut Item) -> Result<Answer, Stop> {
+    pub(crate) fn take(&mut self, item: &mut Item) -> Result<Answer, Failure> {
         let holder = Holder {
             person: self.person.number,
             since: self.rows.now,
         };
         item.given = None;
-        self.rows.give(item, holder);
+        self.rows.set_holder(item, holder);
         // By taking an item, the person has acknowledged the move to another queue.
         if let Some(mut person) = self.rows.person(holder.person)?
             && person.sent.take().is_some()
@@ -105,14 +106,14 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Takes a unit that is under review in the ledger, so that two people don't review the same one.
-    pub(crate) fn start_review(&mut self, unit: String) -> Result<Answer, Stop> {
+    pub(crate) fn start_review(&mut self, unit: String) -> Result<Answer, Failure> {
         let id = self.rows.known_unit(&unit)?;
         let me = self.person.number;
-        let present = self.rows.present()?;
+        let present = self.rows.present_people()?;
         let mut items = self.rows.close_answered()?.into_iter();
-        let existing =
+        let review_item =
             items.find(|item| item.queue() == Queue::Review && item.unit.as_ref() == Some(&unit));
-        let mut item = if let Some(item) = existing {
+        let mut item = if let Some(item) = review_item {
             item
         } else {
             let (note, images) = (None, Vec::new());
@@ -130,14 +131,14 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Reopens an item for the person who has just ended it or left it for others.
-    pub(crate) fn reopen(&mut self, id: ItemId) -> Result<Answer, Stop> {
+    pub(crate) fn reopen(&mut self, id: ItemId) -> Result<Answer, Failure> {
         let me = self.person.number;
         if self.rows.follows(RuleChange::SeparateEntries)?
             && let Some(item) = self.rows.open_item(id)?
         {
             return self.take_back(item);
         }
-        let mut item = self.rows.take_ended(id)?.ok_or(Refusal::NoItem)?;
+        let mut item = self.rows.remove_ended(id)?.ok_or(Refusal::NoItem)?;
         let ended_at = match item.end.take() {
             Some(End {
                 how: Ending::Settled | Ending::Press | Ending::Junk,
@@ -161,9 +162,9 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Takes back an item that the author has put off or handed to a supervisor, unless somebody else works on it now.
-    fn take_back(&mut self, mut item: Item) -> Result<Answer, Stop> {
+    fn take_back(&mut self, mut item: Item) -> Result<Answer, Failure> {
         let me = self.person.number;
-        if let Some(worker) = item.worker(&self.rows.present()?) {
+        if let Some(worker) = item.worker(&self.rows.present_people()?) {
             return Err(self.rows.taken_refusal(worker)?.into());
         }
         if item.left_by != Some(me) {
@@ -177,7 +178,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
 impl<T: Tables> Rows<'_, T> {
     /// The people who are present. Items of absent people go to the next person who takes one.
-    pub(crate) fn present(&self) -> Result<BTreeSet<PersonNumber>, Fault> {
+    pub(crate) fn present_people(&self) -> Result<BTreeSet<PersonNumber>, Fault> {
         let sessions = self.all(SESSIONS)?.into_iter();
         Ok(sessions
             .filter(|session| session.is_live(self.now))
@@ -191,18 +192,18 @@ impl<T: Tables> Rows<'_, T> {
         &self,
         items: impl Iterator<Item = &'i Item>,
     ) -> Result<Option<ItemId>, Fault> {
-        let known_first = self.follows(RuleChange::PhotographLimits)?;
-        let mut first = None;
+        let prefers_known = self.follows(RuleChange::PhotographLimits)?;
+        let mut oldest = None;
         for item in items {
             let ItemContent::Photo { mail, .. } = &item.matter else {
                 continue;
             };
-            if !known_first || self.knows_sender_of(mail.as_ref())? {
+            if !prefers_known || self.knows_sender_of(mail.as_ref())? {
                 return Ok(Some(item.id));
             }
-            first = first.or(Some(item.id));
+            oldest = oldest.or(Some(item.id));
         }
-        Ok(first)
+        Ok(oldest)
     }
 
     /// The next call in turn. Calls that this person cannot take are skipped and keep their places.
@@ -211,12 +212,12 @@ impl<T: Tables> Rows<'_, T> {
         items: &[Item],
         present: &BTreeSet<PersonNumber>,
         is_eligible: impl Fn(&Item) -> bool,
-    ) -> Result<Option<ItemId>, Stop> {
+    ) -> Result<Option<ItemId>, Failure> {
         let mut counts = self.counts()?;
-        let open = items
+        let callable = items
             .iter()
             .filter(|item| item.is_being_worked_on(present) || is_eligible(item));
-        let mut queue = call_order::queue(open, &counts, present);
+        let mut queue = call_order::queue(callable, &counts, present);
         let Some(CallId(id)) = queue.take(Duration::from_millis(self.now)) else {
             return Ok(None);
         };
@@ -226,16 +227,16 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Puts back the item that a person works on.
-    pub(crate) fn release_item(&mut self, person: PersonNumber) -> Result<(), Stop> {
+    pub(crate) fn release_item(&mut self, person: PersonNumber) -> Result<(), Failure> {
         if let Some(item) = self.current_item(person)? {
-            self.put_back(item)?;
+            self.requeue(item)?;
         }
         Ok(())
     }
 
     /// Puts an item back into its queue, where it has kept its place. The next person who takes a call continues with
     /// what was typed. If somebody listens to the call, that person's item ends.
-    pub(crate) fn put_back(&mut self, mut item: Item) -> Result<(), Stop> {
+    pub(crate) fn requeue(&mut self, mut item: Item) -> Result<(), Failure> {
         let keeps_readings = self.follows(RuleChange::SeparateEntries)?;
         let holder = item.holder.take();
         if keeps_readings {

@@ -9,12 +9,12 @@ use serde::{Deserialize, Serialize};
 use crate::answer::{Answer, Refusal};
 use crate::people::staff::Author;
 use crate::state::person::{PersonNumber, Role};
-use crate::state::rows::Kind;
-use crate::stop::Stop;
+use crate::state::rows::RowKind;
+use crate::stop::Failure;
 use crate::view::Headquarters;
 
 /// The comments on a precinct.
-pub(crate) const COMMENTS: Kind<Vec<Comment>> = Kind::new("work/comment/");
+pub(crate) const COMMENTS: RowKind<Vec<Comment>> = RowKind::new("work/comment/");
 
 /// The longest comment, in bytes: a few sentences.
 const MAX_COMMENT_BYTES: usize = 1_000;
@@ -44,8 +44,8 @@ pub struct CommentView {
 }
 
 impl<T: Tables> Author<'_, '_, T> {
-    pub(crate) fn comment(&mut self, unit: &str, text: String) -> Result<Answer, Stop> {
-        self.rows.require(RuleChange::Supervision)?;
+    pub(crate) fn comment(&mut self, unit: &str, text: String) -> Result<Answer, Failure> {
+        self.rows.require_rule(RuleChange::Supervision)?;
         if self.person.role == Role::Mailbox {
             return Err(Refusal::NotYours.into());
         }

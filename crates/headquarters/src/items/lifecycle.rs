@@ -10,14 +10,14 @@ use crate::queue::Queue;
 use crate::state::item::{End, Ending, Item, ItemContent, Remark};
 use crate::state::person::PersonNumber;
 use crate::state::rows::Rows;
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 /// The longest remark, question or note.
-pub(crate) const LONGEST_TEXT: usize = 8_192;
+pub(crate) const MAX_TEXT_BYTES: usize = 8_192;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Returns the item if the author works on it.
-    pub(crate) fn own_item(&self, id: ItemId) -> Result<Item, Stop> {
+    pub(crate) fn held_item(&self, id: ItemId) -> Result<Item, Failure> {
         let item = self.rows.open_item(id)?.ok_or(Refusal::NoItem)?;
         match item.holder {
             Some(holder) if holder.person == self.person.number => Ok(item),
@@ -51,7 +51,7 @@ impl<T: Tables> Rows<'_, T> {
         self.put_ended(&item);
     }
 
-    pub(crate) fn known_unit(&self, unit: &str) -> Result<UnitId, Stop> {
+    pub(crate) fn known_unit(&self, unit: &str) -> Result<UnitId, Failure> {
         let id = UnitId::parse(unit).map_err(|_| Refusal::UnknownUnit)?;
         if !self.ledger().knows_unit(&id)? {
             return Err(Refusal::UnknownUnit.into());
@@ -60,8 +60,8 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// The open call of a unit's chair. A caller who only claims to call about the unit does not count as its chair.
-    pub(crate) fn call_of(&self, unit: &str) -> Result<Option<Item>, Fault> {
-        let items = self.open_in(Queue::Calls)?;
+    pub(crate) fn open_call_of(&self, unit: &str) -> Result<Option<Item>, Fault> {
+        let items = self.open_items_in(Queue::Calls)?;
         Ok(items
             .into_iter()
             .find(|item| item.unit.as_deref() == Some(unit) && item.is_chair_call()))
@@ -73,8 +73,12 @@ impl<T: Tables> Rows<'_, T> {
     }
 }
 
-pub(crate) fn remark(item: &mut Item, by: Option<PersonNumber>, text: &str) -> Result<(), Refusal> {
-    if text.len() > LONGEST_TEXT {
+pub(crate) fn add_remark(
+    item: &mut Item,
+    by: Option<PersonNumber>,
+    text: &str,
+) -> Result<(), Refusal> {
+    if text.len() > MAX_TEXT_BYTES {
         return Err(Refusal::malformed("the text is too long"));
     }
     item.remarks.push(Remark {

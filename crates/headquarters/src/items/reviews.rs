@@ -12,22 +12,22 @@ use receipt::Leaf;
 
 use crate::answer::{Answer, Refusal};
 use crate::item_id::ItemId;
-use crate::items::lifecycle::{LONGEST_TEXT, remark};
+use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
 use crate::people::staff::Author;
 use crate::queue::Queue;
 use crate::state::item::{DisplaySettings, Image, Item, ItemContent, Reading};
 use crate::state::rows::{IMAGES, Rows};
-use crate::stop::Stop;
-use crate::view::count;
+use crate::stop::Failure;
+use crate::view::to_u64;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Leaves a review with its first signature to a second reviewer.
-    pub(crate) fn countersign(&mut self, id: ItemId, note: String) -> Result<Answer, Stop> {
-        let mut item = self.own_item(id)?;
+    pub(crate) fn countersign(&mut self, id: ItemId, note: String) -> Result<Answer, Failure> {
+        let mut item = self.held_item(id)?;
         let ItemContent::Review { note: signed, .. } = &mut item.matter else {
             return Err(Refusal::malformed("this is not a review").into());
         };
-        if note.len() > LONGEST_TEXT {
+        if note.len() > MAX_TEXT_BYTES {
             return Err(Refusal::malformed("the note is too long").into());
         }
         *signed = Some(note);
@@ -38,15 +38,15 @@ impl<T: Tables> Author<'_, '_, T> {
             note: None,
             is_completed: false,
         }];
-        self.rows.put_back(item)?;
+        self.rows.requeue(item)?;
         Ok(Answer::DONE)
     }
 
     /// Rejects another reviewer's decision and puts the item back into the queue. Any reviewer can then decide it,
     /// including these two.
-    pub(crate) fn disagree(&mut self, id: ItemId, why: &str) -> Result<Answer, Stop> {
-        self.rows.require(RuleChange::SettledReadings)?;
-        let mut item = self.own_item(id)?;
+    pub(crate) fn disagree(&mut self, id: ItemId, why: &str) -> Result<Answer, Failure> {
+        self.rows.require_rule(RuleChange::SettledReadings)?;
+        let mut item = self.held_item(id)?;
         let decision = match &mut item.matter {
             ItemContent::Review { note, .. } => note.take(),
             ItemContent::Call { .. } | ItemContent::Listen { .. } | ItemContent::Photo { .. } => {
@@ -56,9 +56,9 @@ impl<T: Tables> Author<'_, '_, T> {
         if decision.is_none() {
             return Err(Refusal::malformed("there is no decision to disagree with").into());
         }
-        remark(&mut item, Some(self.person.number), why)?;
+        add_remark(&mut item, Some(self.person.number), why)?;
         item.readings.clear();
-        self.rows.put_back(item)?;
+        self.rows.requeue(item)?;
         Ok(Answer::DONE)
     }
 }
@@ -68,17 +68,17 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn next_unit_to_review(&self, items: &[Item]) -> Result<Option<String>, Fault> {
         let (with_item, uncounted) = (units_in_review(items), self.ledger().uncounted_units()?);
         let takes_disputes = self.follows(RuleLevel::TASKS_FOLLOW_LOG)?;
-        let waiting = self.ledger().open_questions()?.into_iter().filter(|open| {
+        let waiting_units = self.ledger().open_questions()?.into_iter().filter(|open| {
             let is_disputed = takes_disputes && open.disputes > 0;
             (open.standing == Standing::Held || is_disputed || uncounted.contains(&open.unit.id))
                 && !with_item.contains(open.unit.id.as_str())
         });
-        let order = |open: &OpenUnit| {
+        let priority = |open: &OpenUnit| {
             let is_undecided = open.held_for.contains(&FindingCode::HeldByReview);
             // How much a precinct can change the result: its delegates, or the people who may vote there.
             (is_undecided, Reverse(open.unit.size()))
         };
-        let next = waiting.min_by_key(order);
+        let next = waiting_units.min_by_key(priority);
         Ok(next.map(|open| open.unit.id.to_string()))
     }
 
@@ -89,23 +89,26 @@ impl<T: Tables> Rows<'_, T> {
         }
         let ledger = self.ledger();
         let with_item = units_in_review(items);
-        let mut others = BTreeSet::from_iter(ledger.uncounted_units()?);
+        let mut other_units = BTreeSet::from_iter(ledger.uncounted_units()?);
         if self.follows(RuleLevel::TASKS_FOLLOW_LOG)? {
             let disputed = self.disputed_units()?.into_iter();
             let disputed = disputed.filter(|open| open.standing != Standing::Held);
-            others.extend(disputed.map(|open| open.unit.id));
+            other_units.extend(disputed.map(|open| open.unit.id));
         }
-        others.retain(|unit| !with_item.contains(unit.as_str()));
-        let mut waiting = ledger.counts()?.held.saturating_add(count(others.len()));
+        other_units.retain(|unit| !with_item.contains(unit.as_str()));
+        let mut waiting_count = ledger
+            .counts()?
+            .held
+            .saturating_add(to_u64(other_units.len()));
         for unit in with_item {
             let id = UnitId::parse(unit).ok();
             let standing = match id {
                 Some(id) => ledger.standing(&id)?,
                 None => Standing::Silent,
             };
-            waiting = waiting.saturating_sub(u64::from(standing == Standing::Held));
+            waiting_count = waiting_count.saturating_sub(u64::from(standing == Standing::Held));
         }
-        Ok(waiting)
+        Ok(waiting_count)
     }
 
     /// The units that have a dispute without an answer.
@@ -127,8 +130,8 @@ impl<T: Tables> Rows<'_, T> {
         };
         let attests = unit_view.attests.iter().map(|attest| attest.leaf);
         let rivals = unit_view.rivals.iter().map(|rival| rival.leaf.index);
-        let head = unit_view.source.iter().map(|source| source.figures);
-        let leaves: BTreeSet<LeafIndex> = attests.chain(rivals).chain(head).collect();
+        let current_leaf = unit_view.source.iter().map(|source| source.figures);
+        let leaves: BTreeSet<LeafIndex> = attests.chain(rivals).chain(current_leaf).collect();
         let mut images: Vec<Image> = Vec::new();
         for index in leaves {
             let entry = ledger.leaf(index)?.unwrap_or_default();

@@ -9,12 +9,12 @@ use crate::queue::Queue;
 use crate::state::item::{Holder, Item};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::PEOPLE;
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Takes a waiting item, even if it is reserved for somebody. The item that the supervisor worked on goes back to
     /// its queue.
-    pub(crate) fn open(&mut self, id: ItemId) -> Result<Answer, Stop> {
+    pub(crate) fn open_waiting(&mut self, id: ItemId) -> Result<Answer, Failure> {
         let mut item = self.waiting_item(id)?;
         let me = self.person.number;
         if !item.is_worked_on_by(me) {
@@ -25,16 +25,16 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Reserves a waiting item for a person, who gets it next.
-    pub(crate) fn reserve_item(&mut self, id: ItemId, to: PersonNumber) -> Result<Answer, Stop> {
+    pub(crate) fn reserve_item(&mut self, id: ItemId, to: PersonNumber) -> Result<Answer, Failure> {
         let mut item = self.waiting_item(id)?;
         let person = self.rows.person(to)?.filter(|person| !person.dismissed);
         let person = person.ok_or(Refusal::UnknownCard)?;
-        let can_take = item.is_open_to(to, &self.rows.present()?);
+        let can_take = item.can_be_taken_by(to, &self.rows.present_people()?);
         if !person.role.works_on(item.queue()) || !can_take {
             return Err(Refusal::NotForThem.into());
         }
         if item.holder.is_some() {
-            self.rows.put_back(item)?;
+            self.rows.requeue(item)?;
             item = self.rows.open_item(id)?.ok_or(Refusal::NoItem)?;
         }
         item.for_supervisor = false;
@@ -46,16 +46,20 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Moves people to a queue.
-    pub(crate) fn assign(&mut self, people: &[PersonNumber], queue: Queue) -> Result<Answer, Stop> {
+    pub(crate) fn assign_people(
+        &mut self,
+        people: &[PersonNumber],
+        queue: Queue,
+    ) -> Result<Answer, Failure> {
         self.require_role(Role::Supervisor)?;
-        let notifies = self.rows.follows(RuleChange::Supervision)?;
+        let should_notify = self.rows.follows(RuleChange::Supervision)?;
         // A supervisor who moves one person sees whom, so the check is only for several people.
-        if notifies && people.len() > 1 {
+        if should_notify && people.len() > 1 {
             self.check_queues_staffed(people, queue)?;
         }
         for person in people {
             let mut person = self.rows.person(*person)?.ok_or(Refusal::UnknownCard)?;
-            if notifies && person.serves() != queue {
+            if should_notify && person.serves() != queue {
                 person.sent = Some(self.decision_now());
             }
             person.queue = Some(queue);
@@ -65,20 +69,20 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Refuses to move everybody who is present away from a queue.
-    fn check_queues_staffed(&self, moved: &[PersonNumber], to: Queue) -> Result<(), Stop> {
-        let present = self.rows.present()?;
+    fn check_queues_staffed(&self, movers: &[PersonNumber], target: Queue) -> Result<(), Failure> {
+        let present = self.rows.present_people()?;
         let mut staff = self.rows.all(PEOPLE)?;
         staff.retain(|person| {
             // Supervisors are not assigned to a queue.
             present.contains(&person.number)
                 && matches!(person.role, Role::Operator | Role::Reviewer)
         });
-        for queue in Queue::ALL.into_iter().filter(|queue| *queue != to) {
+        for queue in Queue::ALL.into_iter().filter(|queue| *queue != target) {
             let mut in_queue = staff
                 .iter()
                 .filter(|person| person.serves() == queue)
                 .peekable();
-            if in_queue.peek().is_some() && in_queue.all(|person| moved.contains(&person.number)) {
+            if in_queue.peek().is_some() && in_queue.all(|person| movers.contains(&person.number)) {
                 return Err(Refusal::EmptiesQueue { queue }.into());
             }
         }
@@ -87,11 +91,11 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// An item that a supervisor may take or assign. An item that another person works on is refused while that person
     /// is present.
-    fn waiting_item(&self, id: ItemId) -> Result<Item, Stop> {
-        self.rows.require(RuleChange::Supervision)?;
+    fn waiting_item(&self, id: ItemId) -> Result<Item, Failure> {
+        self.rows.require_rule(RuleChange::Supervision)?;
         self.require_role(Role::Supervisor)?;
         let item = self.rows.open_item(id)?.ok_or(Refusal::NoItem)?;
-        match item.worker(&self.rows.present()?) {
+        match item.worker(&self.rows.present_people()?) {
             Some(other) if other != self.person.number => {
                 Err(self.rows.taken_refusal(other)?.into())
             }

@@ -9,13 +9,13 @@ use receipt::Leaf;
 
 use crate::answer::{Answer, Refusal};
 use crate::item_id::ItemId;
-use crate::items::lifecycle::{LONGEST_TEXT, remark};
+use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
 use crate::people::staff::Author;
 use crate::photos::limits;
 use crate::state::item::{Ending, Item, ItemContent, Reading, TypedCells};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::{Rows, SENDERS};
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 /// Enough for the typed cells of a sheet with many groups.
 const MAX_CELLS: usize = 400;
@@ -25,8 +25,8 @@ impl<T: Tables> Author<'_, '_, T> {
         &mut self,
         id: ItemId,
         cells: BTreeMap<String, String>,
-    ) -> Result<Answer, Stop> {
-        let mut item = self.own_item(id)?;
+    ) -> Result<Answer, Failure> {
+        let mut item = self.held_item(id)?;
         check_cells(&cells)?;
         item.typed = Some(TypedCells {
             by: self.person.number,
@@ -36,8 +36,8 @@ impl<T: Tables> Author<'_, '_, T> {
         Ok(Answer::DONE)
     }
 
-    pub(crate) fn set_unit(&mut self, id: ItemId, unit: &str) -> Result<Answer, Stop> {
-        let mut item = self.own_item(id)?;
+    pub(crate) fn set_unit(&mut self, id: ItemId, unit: &str) -> Result<Answer, Failure> {
+        let mut item = self.held_item(id)?;
         let unit = self.rows.known_unit(unit)?.to_string();
         if item.unit.as_ref() == Some(&unit) {
             return Ok(Answer::DONE);
@@ -57,15 +57,18 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Saves a person's reading. A listener's reading is stored with the call, next to the operator's.
-    pub(crate) fn read(
+    pub(crate) fn save_reading(
         &mut self,
         id: ItemId,
         figures: BTreeMap<String, String>,
         note: Option<String>,
-    ) -> Result<Answer, Stop> {
-        let item = self.own_item(id)?;
+    ) -> Result<Answer, Failure> {
+        let item = self.held_item(id)?;
         check_cells(&figures)?;
-        if note.as_ref().is_some_and(|note| note.len() > LONGEST_TEXT) {
+        if note
+            .as_ref()
+            .is_some_and(|note| note.len() > MAX_TEXT_BYTES)
+        {
             return Err(Refusal::malformed("the note is too long").into());
         }
         let mut sheet = match item.matter {
@@ -88,8 +91,8 @@ impl<T: Tables> Author<'_, '_, T> {
         Ok(Answer::with(id))
     }
 
-    pub(crate) fn request_listener(&mut self, id: ItemId) -> Result<Answer, Stop> {
-        let call = self.own_item(id)?;
+    pub(crate) fn request_listener(&mut self, id: ItemId) -> Result<Answer, Failure> {
+        let call = self.held_item(id)?;
         if self.rows.listener_of(id)?.is_none() {
             let station = self.session.station.clone();
             let listener = self
@@ -100,34 +103,34 @@ impl<T: Tables> Author<'_, '_, T> {
         Ok(Answer::with(id))
     }
 
-    pub(crate) fn postpone(&mut self, id: ItemId, minutes: u32) -> Result<Answer, Stop> {
-        let mut item = self.own_item(id)?;
-        let wait = u64::from(minutes.min(24 * 60)).saturating_mul(60_000);
-        item.not_before = self.rows.now.saturating_add(wait);
+    pub(crate) fn postpone(&mut self, id: ItemId, minutes: u32) -> Result<Answer, Failure> {
+        let mut item = self.held_item(id)?;
+        let wait_ms = u64::from(minutes.min(24 * 60)).saturating_mul(60_000);
+        item.not_before = self.rows.now.saturating_add(wait_ms);
         // An item that a supervisor has looked at and put back is available to everybody again.
         if self.person.role == Role::Supervisor && self.rows.follows(RuleChange::Supervision)? {
             item.for_supervisor = false;
         }
-        self.rows.put_back(item)?;
+        self.rows.requeue(item)?;
         Ok(Answer::DONE)
     }
 
-    pub(crate) fn hand_over(&mut self, id: ItemId, why: &str) -> Result<Answer, Stop> {
-        let mut item = self.own_item(id)?;
-        remark(&mut item, Some(self.person.number), why)?;
+    pub(crate) fn hand_over(&mut self, id: ItemId, why: &str) -> Result<Answer, Failure> {
+        let mut item = self.held_item(id)?;
+        add_remark(&mut item, Some(self.person.number), why)?;
         item.for_supervisor = true;
-        self.rows.put_back(item)?;
+        self.rows.requeue(item)?;
         Ok(Answer::DONE)
     }
 
     /// Ends an item. A report from a call also ends the item of the other person on the call. Everybody whose reading
     /// became the report is credited.
-    pub(crate) fn end(&mut self, id: ItemId, ending: &Ending) -> Result<Answer, Stop> {
-        let item = self.own_item(id)?;
+    pub(crate) fn end(&mut self, id: ItemId, ending: &Ending) -> Result<Answer, Failure> {
+        let item = self.held_item(id)?;
         if let Ending::Recorded { leaf } = ending {
             self.rows.check_recorded(&item, leaf)?;
         }
-        let partner = match &item.matter {
+        let partner_item = match &item.matter {
             ItemContent::Listen { call, .. } if matches!(ending, Ending::Recorded { .. }) => {
                 self.rows.open_item(*call)?
             }
@@ -146,17 +149,17 @@ impl<T: Tables> Author<'_, '_, T> {
                 .put(SENDERS, &limits::address(&mail.sender), &true);
         }
         let me = self.person.number;
-        let mut credited = BTreeSet::from([me]);
-        for ended in [Some(item), partner].into_iter().flatten() {
+        let mut readers = BTreeSet::from([me]);
+        for ended_item in [Some(item), partner_item].into_iter().flatten() {
             // Every reader is credited, not only the one who submitted the report.
             if matches!(ending, Ending::Recorded { .. })
                 && self.rows.follows(RuleChange::SeparateEntries)?
             {
-                credited.extend(ended.readings.iter().map(|reading| reading.by));
+                readers.extend(ended_item.readings.iter().map(|reading| reading.by));
             }
-            self.rows.end_item(ended, me, ending.clone())?;
+            self.rows.end_item(ended_item, me, ending.clone())?;
         }
-        for number in credited {
+        for number in readers {
             let Some(mut person) = self.rows.person(number)? else {
                 continue;
             };
@@ -172,7 +175,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
 impl<T: Tables> Rows<'_, T> {
     /// Refuses an end whose leaf is missing from the log or belongs to another unit.
-    fn check_recorded(&self, item: &Item, leaf: &str) -> Result<(), Stop> {
+    fn check_recorded(&self, item: &Item, leaf: &str) -> Result<(), Failure> {
         let ledger = self.ledger();
         if !ledger.follows(RuleChange::RecordedLeafExists)? {
             return Ok(());
@@ -180,8 +183,8 @@ impl<T: Tables> Rows<'_, T> {
         let hash = Hash::from_hex(leaf).map(LeafHash::from_hash);
         let index = hash.map_or(Ok(None), |hash| ledger.leaf_by_hash(&hash))?;
         let entry = index.map_or(Ok(None), |index| ledger.leaf(index))?;
-        let found = entry.and_then(|entry| Leaf::parse_entry(&entry).ok());
-        let unit = found
+        let leaf_entry = entry.and_then(|entry| Leaf::parse_entry(&entry).ok());
+        let unit = leaf_entry
             .as_ref()
             .and_then(|(leaf, _)| leaf.unit())
             .map(UnitId::as_str);

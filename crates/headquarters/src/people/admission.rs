@@ -4,11 +4,11 @@ use ledger::{RuleChange, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::people::pin;
-use crate::people::staff::{Author, FIRST_WITHOUT_CARD, check_printable, line, parse_key};
+use crate::people::staff::{Author, FIRST_CARDLESS, check_line, check_printable, parse_key};
 use crate::state::person::{AdmissionRequest, Person, PersonNumber, Role};
 use crate::state::rows::{ADMISSION_REQUESTS, CARD_KEYS, PEOPLE, Rows};
 use crate::state::secret::SecretHash;
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 /// Most desks that may wait at the same time. This is enough for a whole second site.
 const MAX_WAITING_DESKS: usize = 100;
@@ -24,10 +24,10 @@ impl<T: Tables> Author<'_, '_, T> {
         code: &str,
         role: Role,
         key: Option<&str>,
-    ) -> Result<Answer, Stop> {
+    ) -> Result<Answer, Failure> {
         self.require_role(Role::Supervisor)?;
         if role == Role::Publisher {
-            self.rows.require(RuleChange::Publishers)?;
+            self.rows.require_rule(RuleChange::Publishers)?;
         }
         let mut request = self.rows.get(ADMISSION_REQUESTS, code)?;
         let is_guarded = self.rows.follows(RuleChange::GuardedDesks)?;
@@ -37,7 +37,7 @@ impl<T: Tables> Author<'_, '_, T> {
                 let what = "supervisors and programs come from the registrars' list";
                 return Err(Refusal::malformed(what).into());
             }
-            request = request.filter(|request| request.waits(self.rows.now));
+            request = request.filter(|request| request.is_waiting(self.rows.now));
         }
         let request = request.ok_or(Refusal::NoDoor)?;
         // A supervisor who signs her acts admits only the key that her page displayed, not another one under the same
@@ -50,8 +50,8 @@ impl<T: Tables> Author<'_, '_, T> {
             .all(PEOPLE)?
             .into_iter()
             .map(|person| person.number.0);
-        let last = numbers.max().unwrap_or_default();
-        let number = PersonNumber(last.saturating_add(1).max(FIRST_WITHOUT_CARD));
+        let last_number = numbers.max().unwrap_or_default();
+        let number = PersonNumber(last_number.saturating_add(1).max(FIRST_CARDLESS));
         let admission = is_guarded.then(|| self.decision_now());
         self.rows.put_person(&Person {
             free_since: self.rows.now,
@@ -65,8 +65,8 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Gives a card to a person who was admitted without one. Only the person's browser has its code.
-    pub(crate) fn take_card(&mut self, key: String, pin: SecretHash) -> Result<Answer, Stop> {
-        self.rows.require(RuleChange::GuardedDesks)?;
+    pub(crate) fn issue_card(&mut self, key: String, pin: SecretHash) -> Result<Answer, Failure> {
+        self.rows.require_rule(RuleChange::GuardedDesks)?;
         let mut person = self.person.clone();
         parse_key(&key)?;
         if person.has_card() || self.rows.get(CARD_KEYS, &key)?.is_some() {
@@ -80,8 +80,8 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Unlocks a card that was locked after wrong PINs.
-    pub(crate) fn unlock(&mut self, number: PersonNumber) -> Result<Answer, Stop> {
-        self.rows.require(RuleChange::GuardedDesks)?;
+    pub(crate) fn unlock(&mut self, number: PersonNumber) -> Result<Answer, Failure> {
+        self.rows.require_rule(RuleChange::GuardedDesks)?;
         self.require_role(Role::Supervisor)?;
         self.require_fresh_sign_in()?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
@@ -91,7 +91,7 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Disables a card. Its sessions end, and its owner's item goes back to its queue.
-    pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<Answer, Stop> {
+    pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<Answer, Failure> {
         self.require_role(Role::Supervisor)?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
         if self.rows.follows(RuleChange::GuardedDesks)? {
@@ -111,7 +111,7 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn request_admission(
         &mut self,
         mut request: AdmissionRequest,
-    ) -> Result<Answer, Stop> {
+    ) -> Result<Answer, Failure> {
         request.key = match request.key {
             Some(key) if self.follows(RuleChange::ProvenActs)? => {
                 parse_key(&key)?;
@@ -121,14 +121,14 @@ impl<T: Tables> Rows<'_, T> {
         };
         let is_guarded = self.follows(RuleChange::GuardedDesks)?;
         request.source = request.source.filter(|_| is_guarded);
-        let (mut waiting, mut from_source, mut code_owner) = (0_usize, 0_usize, None);
+        let (mut waiting_count, mut same_source, mut code_owner) = (0_usize, 0_usize, None);
         for other in self.all(ADMISSION_REQUESTS)? {
-            if !other.waits(request.since) || other.session == request.session {
+            if !other.is_waiting(request.since) || other.session == request.session {
                 self.remove(ADMISSION_REQUESTS, &other.code);
             } else {
-                waiting = waiting.saturating_add(1);
-                from_source =
-                    from_source.saturating_add(usize::from(other.source == request.source));
+                waiting_count = waiting_count.saturating_add(1);
+                same_source =
+                    same_source.saturating_add(usize::from(other.source == request.source));
                 code_owner =
                     code_owner.or_else(|| (other.code == request.code).then_some(other.station));
             }
@@ -136,12 +136,12 @@ impl<T: Tables> Rows<'_, T> {
         if let Some(by) = code_owner {
             return Err(Refusal::Taken { by }.into());
         }
-        if waiting >= MAX_WAITING_DESKS {
+        if waiting_count >= MAX_WAITING_DESKS {
             let what =
                 "too many desks are waiting already; a supervisor has to admit some of them first";
             return Err(Refusal::malformed(what).into());
         }
-        if is_guarded && from_source >= MAX_PER_SOURCE {
+        if is_guarded && same_source >= MAX_PER_SOURCE {
             let what = format!(
                 "{MAX_PER_SOURCE} people at your location are waiting already; a supervisor has to admit some of them first"
             );
@@ -157,8 +157,8 @@ impl<T: Tables> Rows<'_, T> {
         if !is_code {
             return Err(Refusal::malformed("a code is three to eight digits").into());
         }
-        request.station = line(request.station)?;
-        request.name = line(request.name)?;
+        request.station = check_line(request.station)?;
+        request.name = check_line(request.name)?;
         self.put(ADMISSION_REQUESTS, &request.code, &request);
         Ok(Answer::DONE)
     }

@@ -8,17 +8,21 @@ use crate::people::staff::{Author, parse_key};
 use crate::state::person::Person;
 use crate::state::rows::Rows;
 use crate::state::security_key::SecurityKey;
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 /// Most signing keys of one person, who has one in each browser. The limit for security keys is the same.
 const MAX_KEYS: usize = 32;
 
 /// The longest credential of a security key, in bytes of JSON.
-const LONGEST_CREDENTIAL: usize = 4_096;
+const MAX_CREDENTIAL_BYTES: usize = 4_096;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Adds a signing key to the author. `card` is a [`DeskKey`] in which the person's card vouches for it.
-    pub(crate) fn offer_key(&mut self, vkey: String, card: Option<String>) -> Result<Answer, Stop> {
+    pub(crate) fn offer_key(
+        &mut self,
+        vkey: String,
+        card: Option<String>,
+    ) -> Result<Answer, Failure> {
         if self.rows.follows(RuleChange::GuardedDesks)? {
             self.require_fresh_sign_in()?;
         }
@@ -30,12 +34,12 @@ impl<T: Tables> Author<'_, '_, T> {
         Ok(Answer::DONE)
     }
 
-    pub(crate) fn add_security_key(&mut self, credential: String) -> Result<Answer, Stop> {
+    pub(crate) fn add_security_key(&mut self, credential: String) -> Result<Answer, Failure> {
         if self.rows.follows(RuleChange::GuardedDesks)? {
             self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();
-        if credential.len() > LONGEST_CREDENTIAL || person.security_keys.len() >= MAX_KEYS {
+        if credential.len() > MAX_CREDENTIAL_BYTES || person.security_keys.len() >= MAX_KEYS {
             return Err(Refusal::malformed("no more security keys can be added").into());
         }
         person.security_keys.push(credential);
@@ -44,16 +48,16 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Removes one security key. The others still work.
-    pub(crate) fn remove_security_key(&mut self, id: &str) -> Result<Answer, Stop> {
-        self.rows.require(RuleChange::GuardedDesks)?;
+    pub(crate) fn remove_security_key(&mut self, id: &str) -> Result<Answer, Failure> {
+        self.rows.require_rule(RuleChange::GuardedDesks)?;
         self.require_fresh_sign_in()?;
         let mut person = self.person.clone();
-        let before = person.security_keys.len();
+        let key_count = person.security_keys.len();
         person.security_keys.retain(|key| {
             let key = serde_json::from_str::<SecurityKey>(key);
             key.is_ok_and(|key| key.id != id)
         });
-        if person.security_keys.len() == before {
+        if person.security_keys.len() == key_count {
             return Err(Refusal::malformed("you have no such security key").into());
         }
         self.rows.put_person(&person);
@@ -68,17 +72,17 @@ impl<T: Tables> Rows<'_, T> {
         person: &mut Person,
         vkey: String,
         card: Option<String>,
-    ) -> Result<(), Stop> {
+    ) -> Result<(), Failure> {
         let key = parse_key(&vkey)?;
         // The key's name contains its owner's number. Every entry that it signs therefore names the right person.
-        let election = self.ledger().manifests()?;
+        let manifests = self.ledger().manifests()?;
         let mut parts = key.name().as_str().split('/').skip(1);
         let (kind, number) = (parts.next(), parts.next());
         // Under a name of another form, the key would count as another person's.
         let has_known_form = matches!(kind, Some("person" | "desk")) && parts.next().is_none()
             || !self.follows(RuleChange::OnePersonOneSigner)?;
         let has_owner_name = number == Some(&person.number.0.to_string()) && has_known_form;
-        if election.is_empty() || !has_owner_name {
+        if manifests.is_empty() || !has_owner_name {
             let what = "the key is not named after the person who offers it";
             return Err(Refusal::malformed(what).into());
         }

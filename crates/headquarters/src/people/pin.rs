@@ -19,14 +19,14 @@ pub fn is_trivial(pin: &str, number: PersonNumber) -> bool {
         [one, next] => (next.wrapping_sub(*one).wrapping_add(10)) % 10,
         _ => 0,
     });
-    let first = steps.next();
-    let has_even_steps = steps.all(|step| Some(step) == first);
-    let repeats = (1..=digits.len() / 2).any(|length| {
+    let first_step = steps.next();
+    let has_even_steps = steps.all(|step| Some(step) == first_step);
+    let has_repeats = (1..=digits.len() / 2).any(|length| {
         let mut parts = digits.chunks(length);
         let first = parts.next();
         parts.all(|part| Some(part) == first)
     });
-    has_even_steps || repeats || pin.trim_start_matches('0') == number.0.to_string()
+    has_even_steps || has_repeats || pin.trim_start_matches('0') == number.0.to_string()
 }
 
 /// Checks a PIN and counts wrong ones. The first use of a card sets its PIN.
@@ -43,7 +43,7 @@ pub(crate) fn try_pin(person: &mut Person, pin: &SecretHash, now: u64) -> Result
     if left > 0 {
         return Err(Refusal::WrongPin { left });
     }
-    let lock = PinLock::after(person.pin_lock, now);
+    let lock = PinLock::following(person.pin_lock, now);
     person.wrong_pins = 0;
     person.pin_lock = Some(lock);
     let seconds = lock.seconds_left(now).unwrap_or_default();

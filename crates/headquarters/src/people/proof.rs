@@ -34,7 +34,7 @@ use crate::state::secret::SecretHash;
 /// The key of a card.
 pub fn card_key(code: &VoucherCode) -> SignerKey {
     let seed = sha256(format!("tally-headquarters/card-key\0{code}").as_bytes());
-    key("tally-headquarters/card", *seed.as_bytes())
+    named_key("tally-headquarters/card", *seed.as_bytes())
 }
 
 /// The key with which the card's owner signs reports, reviews and publications. It is the same in every browser.
@@ -42,19 +42,19 @@ pub fn card_key(code: &VoucherCode) -> SignerKey {
 /// ([`Headquarters::refuses_key`](crate::Headquarters::refuses_key)).
 pub fn signing_key(code: &VoucherCode, election: &ElectionId, number: PersonNumber) -> SignerKey {
     let seed = sha256(format!("tally-headquarters/signing-key\0{code}").as_bytes());
-    key(&format!("{election}/person/{}", number.0), *seed.as_bytes())
+    named_key(&format!("{election}/person/{}", number.0), *seed.as_bytes())
 }
 
 /// The key of a session, made of 32 random bytes.
 pub fn session_key(seed: [u8; 32]) -> SignerKey {
-    key("tally-headquarters/session", seed)
+    named_key("tally-headquarters/session", seed)
 }
 
 #[expect(
     clippy::expect_used,
     reason = "the names above are in the grammar of names, as an election's id is"
 )]
-fn key(name: &str, seed: [u8; 32]) -> SignerKey {
+fn named_key(name: &str, seed: [u8; 32]) -> SignerKey {
     SignerKey::from_seed(KeyName::parse(name).expect("a name"), seed)
 }
 

@@ -6,11 +6,11 @@ use ledger::{Fault, RuleChange, RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::people::pin;
-use crate::people::staff::{Author, line};
+use crate::people::staff::{Author, check_line};
 use crate::state::person::{Person, PersonNumber, Role, Session};
 use crate::state::rows::{CARDS, Rows, SESSIONS};
 use crate::state::secret::SecretHash;
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 /// Wrong PINs in a row that locked a card permanently, before [`RuleChange::GuardedDesks`].
 const MAX_WRONG_PINS: u8 = 5;
@@ -19,7 +19,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Ends a session, and puts the author's item back. For the mailbox's program, this ends all its sessions,
     /// including those of earlier runs that were killed. An abandoned session would otherwise make the mailbox look
     /// unattended.
-    pub(crate) fn sign_out(&mut self, session: &SecretHash) -> Result<Answer, Stop> {
+    pub(crate) fn sign_out(&mut self, session: &SecretHash) -> Result<Answer, Failure> {
         self.rows.release_item(self.person.number)?;
         match self.person.role {
             Role::Mailbox => self.rows.remove_sessions_of(self.person.number)?,
@@ -49,14 +49,14 @@ impl<'a, T: Tables> Rows<'a, T> {
         pin: &SecretHash,
         session: &SecretHash,
         station: String,
-    ) -> Result<Answer, Stop> {
+    ) -> Result<Answer, Failure> {
         let number = self
             .get(CARDS, card.as_str())?
             .ok_or(Refusal::UnknownCard)?;
         let mut person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
-        let before = person.clone();
+        let old_person = person.clone();
         let pin_result = self.try_pin(&mut person, pin)?;
-        if person != before {
+        if person != old_person {
             self.put_person(&person);
         }
         match pin_result {
@@ -76,7 +76,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         } else if self.follows(RuleChange::GuardedDesks)? {
             pin::try_pin(person, pin, self.now)
         } else {
-            try_pin_without_time(person, pin)
+            try_pin_legacy(person, pin)
         })
     }
 
@@ -87,7 +87,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         number: PersonNumber,
         session: &SecretHash,
         station: String,
-    ) -> Result<Answer, Stop> {
+    ) -> Result<Answer, Failure> {
         let person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
         if person.dismissed {
             return Err(Refusal::Dismissed.into());
@@ -105,18 +105,18 @@ impl<'a, T: Tables> Rows<'a, T> {
         hash: &SecretHash,
         station: String,
         key: Option<String>,
-    ) -> Result<Answer, Stop> {
-        let station = line(station)?;
+    ) -> Result<Answer, Failure> {
+        let station = check_line(station)?;
         if self
             .session(hash)?
-            .is_some_and(|before| before.key.is_some())
+            .is_some_and(|old_session| old_session.key.is_some())
         {
             return Err(Refusal::malformed("this session has begun already").into());
         }
         if self.follows(RuleChange::GuardedDesks)? {
             self.remove_sessions(|rows, session| {
                 let person = rows.person(session.person)?;
-                Ok(person.is_none_or(|person| has_ended(&person, session, rows.now)))
+                Ok(person.is_none_or(|person| has_expired(&person, session, rows.now)))
             })?;
         }
         let session = Session {
@@ -132,7 +132,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     }
 
     /// Refuses a command that needs a rule change, in the same way as earlier releases, until the change is in force.
-    pub(crate) fn require(&self, change: impl Into<RuleLevel>) -> Result<(), Stop> {
+    pub(crate) fn require_rule(&self, change: impl Into<RuleLevel>) -> Result<(), Failure> {
         if self.follows(change)? {
             Ok(())
         } else {
@@ -141,10 +141,10 @@ impl<'a, T: Tables> Rows<'a, T> {
     }
 
     /// The author of an act in this session.
-    pub(crate) fn author(&mut self, hash: &SecretHash) -> Result<Author<'_, 'a, T>, Stop> {
+    pub(crate) fn author(&mut self, hash: &SecretHash) -> Result<Author<'_, 'a, T>, Failure> {
         let mut session = self.session(hash)?.ok_or(Refusal::SignedOut)?;
         let person = self.person(session.person)?.ok_or(Refusal::SignedOut)?;
-        if self.follows(RuleChange::GuardedDesks)? && has_ended(&person, &session, self.now) {
+        if self.follows(RuleChange::GuardedDesks)? && has_expired(&person, &session, self.now) {
             return Err(Refusal::SignedOut.into());
         }
         session.seen = self.now;
@@ -157,7 +157,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     }
 }
 
-fn try_pin_without_time(person: &mut Person, pin: &SecretHash) -> Result<(), Refusal> {
+fn try_pin_legacy(person: &mut Person, pin: &SecretHash) -> Result<(), Refusal> {
     if person.wrong_pins >= MAX_WRONG_PINS {
         return Err(Refusal::WrongPin { left: 0 });
     }
@@ -172,6 +172,6 @@ fn try_pin_without_time(person: &mut Person, pin: &SecretHash) -> Result<(), Ref
 
 /// Whether a session has ended because the browser sent nothing for too long. A program's session does not end: it has
 /// no screen that could be left unlocked, and supervisors must notice when it stops.
-pub(crate) fn has_ended(person: &Person, session: &Session, now: u64) -> bool {
+pub(crate) fn has_expired(person: &Person, session: &Session, now: u64) -> bool {
     person.role != Role::Mailbox && session.is_idle(now)
 }

@@ -11,10 +11,10 @@ use crate::signed::{ListedCard, Staff};
 use crate::state::person::{Decision, Person, Role, Session};
 use crate::state::rows::{CARD_KEYS, CARDS, Rows};
 use crate::state::secret::SecretHash;
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 /// The longest name of a person, a desk or anything else that is displayed on one line, in bytes.
-const LONGEST_NAME: usize = 200;
+const MAX_NAME_BYTES: usize = 200;
 
 /// The person who acts, with the session.
 #[derive(Debug)]
@@ -25,7 +25,7 @@ pub(crate) struct Author<'r, 'a, T> {
 }
 
 /// Numbers of people whom a supervisor admits start here. Cards have lower ones.
-pub(crate) const FIRST_WITHOUT_CARD: u32 = 10_001;
+pub(crate) const FIRST_CARDLESS: u32 = 10_001;
 
 /// How far a signer's clock may differ from the nodes' clocks, in milliseconds.
 pub(crate) const MAX_CLOCK_SKEW_MS: u64 = 10 * 60 * 1000;
@@ -51,35 +51,35 @@ impl<T: Tables> Author<'_, '_, T> {
 
 impl<T: Tables> Rows<'_, T> {
     /// Applies a registrar's list. A list that has a time never replaces a later one.
-    pub(crate) fn list_people(&mut self, staff: Staff) -> Result<Answer, Stop> {
+    pub(crate) fn apply_staff_list(&mut self, staff: Staff) -> Result<Answer, Failure> {
         let has_proofs = self.follows(RuleChange::ProvenActs)?;
         let time = staff.time.filter(|_| has_proofs);
         self.check_list_time(time.unwrap_or_default())?;
         for listed in staff.people {
-            if listed.number.0 >= FIRST_WITHOUT_CARD {
-                let what = format!("the number of a card is below {FIRST_WITHOUT_CARD}");
+            if listed.number.0 >= FIRST_CARDLESS {
+                let what = format!("the number of a card is below {FIRST_CARDLESS}");
                 return Err(Refusal::malformed(what).into());
             }
             if listed.role == Role::Publisher {
-                self.require(RuleChange::Publishers)?;
+                self.require_rule(RuleChange::Publishers)?;
             }
-            let before = self.person(listed.number)?;
+            let old_person = self.person(listed.number)?;
             let (card, card_key) = card_identity(listed.card, has_proofs)?;
             let (mut queue, mut ended, mut lost_keys) = (None, 0, BTreeSet::new());
-            if let Some(before) = before {
-                if (&before.card, &before.card_key) == (&card, &card_key) {
+            if let Some(old_person) = old_person {
+                if (&old_person.card, &old_person.card_key) == (&card, &card_key) {
                     continue;
                 }
-                if before.listed.is_some_and(|later| time <= Some(later)) {
+                if old_person.listed.is_some_and(|later| time <= Some(later)) {
                     let what = format!("a later list has a new card for {}", listed.number.0);
                     return Err(Refusal::malformed(what).into());
                 }
-                self.end_card(&before)?;
-                (queue, ended) = (before.queue, before.ended);
-                lost_keys = before.lost_keys;
-                lost_keys.extend(before.vouched_keys.into_keys());
-                if before.dismissed {
-                    lost_keys.extend(before.keys);
+                self.retire_card(&old_person)?;
+                (queue, ended) = (old_person.queue, old_person.ended);
+                lost_keys = old_person.lost_keys;
+                lost_keys.extend(old_person.vouched_keys.into_keys());
+                if old_person.dismissed {
+                    lost_keys.extend(old_person.keys);
                 }
             }
             let mut person = Person {
@@ -90,7 +90,7 @@ impl<T: Tables> Rows<'_, T> {
                 card,
                 listed: time,
                 lost_keys,
-                ..Person::new(listed.number, line(listed.name)?, listed.role)
+                ..Person::new(listed.number, check_line(listed.name)?, listed.role)
             };
             if let (Some(note), true) = (listed.signing, has_proofs) {
                 let vkey = DeskKey::key_in(&note).ok_or(Refusal::BadSignature)?;
@@ -118,12 +118,12 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Removes a person's card and ends all of the person's sessions.
-    fn end_card(&mut self, person: &Person) -> Result<(), Fault> {
-        if let Some(old) = &person.card {
-            self.remove(CARDS, old.as_str());
+    fn retire_card(&mut self, person: &Person) -> Result<(), Fault> {
+        if let Some(old_card) = &person.card {
+            self.remove(CARDS, old_card.as_str());
         }
-        if let Some(old) = &person.card_key {
-            self.remove(CARD_KEYS, old);
+        if let Some(old_card) = &person.card_key {
+            self.remove(CARD_KEYS, old_card);
         }
         self.remove_sessions_of(person.number)
     }
@@ -166,10 +166,10 @@ pub(crate) fn check_printable(text: &str) -> Result<(), Refusal> {
 }
 
 /// Refuses a text that is too long for one line.
-pub(crate) fn line(text: String) -> Result<String, Refusal> {
-    if text.len() > LONGEST_NAME {
+pub(crate) fn check_line(text: String) -> Result<String, Refusal> {
+    if text.len() > MAX_NAME_BYTES {
         return Err(Refusal::malformed(format!(
-            "a name has more than {LONGEST_NAME} bytes"
+            "a name has more than {MAX_NAME_BYTES} bytes"
         )));
     }
     Ok(text)

@@ -11,48 +11,52 @@ use crate::signed::parse_signed_text;
 use crate::state::person::Person;
 use crate::state::rows::{CARD_KEYS, Rows};
 use crate::state::security_key::Touch;
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 impl<T: Tables> Rows<'_, T> {
     /// Signs in a person who has signed with the key of a card.
-    pub(crate) fn sign_in_by_card(&mut self, note: &str) -> Result<Answer, Stop> {
-        self.require(RuleChange::ProvenActs)?;
-        let mut holder = None;
-        let new = Stop::separate(self.verify(note, 1, |new: &NewSession| {
-            let SignInWith::Card { key, .. } = &new.with else {
+    pub(crate) fn sign_in_by_card(&mut self, note: &str) -> Result<Answer, Failure> {
+        self.require_rule(RuleChange::ProvenActs)?;
+        let mut card_owner = None;
+        let login = Failure::split_refusal(self.verify(note, 1, |login: &NewSession| {
+            let SignInWith::Card { key, .. } = &login.with else {
                 return Ok(Vec::new());
             };
-            holder = self.get(CARD_KEYS, key)?;
-            Ok(holder.map(|_| key.clone()).into_iter().collect())
+            card_owner = self.get(CARD_KEYS, key)?;
+            Ok(card_owner.map(|_| key.clone()).into_iter().collect())
         }))?;
-        let number = holder.ok_or(Refusal::UnknownCard)?;
+        let number = card_owner.ok_or(Refusal::UnknownCard)?;
         let mut person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
-        let (new, _) = new?;
-        let SignInWith::Card { pin, .. } = &new.with else {
+        let (login, _) = login?;
+        let SignInWith::Card { pin, .. } = &login.with else {
             return Err(Refusal::BadSignature.into());
         };
-        if let Some(answer) = self.replay_answer(&mut person, &new)? {
+        if let Some(answer) = self.replay_answer(&mut person, &login)? {
             return Ok(answer);
         }
-        let before = person.clone();
+        let old_person = person.clone();
         let pin_result = self.try_pin(&mut person, pin)?;
-        if pin_result.is_ok() || person != before {
-            self.record_sign_in(&mut person, &new);
+        if pin_result.is_ok() || person != old_person {
+            self.record_sign_in(&mut person, &login);
         }
         match pin_result {
-            Ok(()) => self.open_session(&person, new),
+            Ok(()) => self.open_session(&person, login),
             Err(refusal) => Ok(Answer::Refused(refusal)),
         }
     }
 
     /// Signs in a person whose security key has signed the text that begins the session.
-    pub(crate) fn sign_in_by_touch(&mut self, text: &str, touch: &Touch) -> Result<Answer, Stop> {
-        self.require(RuleChange::ProvenActs)?;
+    pub(crate) fn sign_in_by_touch(
+        &mut self,
+        text: &str,
+        touch: &Touch,
+    ) -> Result<Answer, Failure> {
+        self.require_rule(RuleChange::ProvenActs)?;
         let genesis = self.genesis()?;
-        let new = parse_signed_text::<NewSession>(text)
-            .filter(|new| genesis.as_ref() == Some(&new.genesis))
+        let login = parse_signed_text::<NewSession>(text)
+            .filter(|login| genesis.as_ref() == Some(&login.genesis))
             .ok_or_else(|| Refusal::malformed("this does not begin a session of this election"))?;
-        let SignInWith::SecurityKey { person } = new.with else {
+        let SignInWith::SecurityKey { person } = login.with else {
             return Err(Refusal::BadSignature.into());
         };
         let mut person = self.person(person)?.ok_or(Refusal::UnknownCard)?;
@@ -64,23 +68,27 @@ impl<T: Tables> Rows<'_, T> {
         if person.dismissed {
             return Err(Refusal::Dismissed.into());
         }
-        if let Some(answer) = self.replay_answer(&mut person, &new)? {
+        if let Some(answer) = self.replay_answer(&mut person, &login)? {
             return Ok(answer);
         }
-        self.record_sign_in(&mut person, &new);
-        self.open_session(&person, new)
+        self.record_sign_in(&mut person, &login);
+        self.open_session(&person, login)
     }
 
     /// The answer to a sign-in that came before or is too old, so that nobody can use a copy of it. The limit on its
     /// age also limits how long sign-ins must be stored.
-    fn replay_answer(&self, person: &mut Person, new: &NewSession) -> Result<Option<Answer>, Stop> {
-        if new.time.abs_diff(self.now) > MAX_CLOCK_SKEW_MS {
+    fn replay_answer(
+        &self,
+        person: &mut Person,
+        login: &NewSession,
+    ) -> Result<Option<Answer>, Failure> {
+        if login.time.abs_diff(self.now) > MAX_CLOCK_SKEW_MS {
             return Err(Refusal::malformed("signing in took too long; try it again").into());
         }
-        if person.sign_ins.contains_key(&new.session) {
-            let session = self.session(&new.session)?;
+        if person.sign_ins.contains_key(&login.session) {
+            let session = self.session(&login.session)?;
             let is_same_session =
-                session.is_some_and(|session| session.key.as_ref() == Some(&new.key));
+                session.is_some_and(|session| session.key.as_ref() == Some(&login.key));
             return Ok(Some(if is_same_session {
                 Answer::DONE
             } else {
@@ -92,24 +100,33 @@ impl<T: Tables> Rows<'_, T> {
         Ok(None)
     }
 
-    fn record_sign_in(&mut self, person: &mut Person, new: &NewSession) {
-        person.sign_ins.insert(new.session.clone(), new.time);
+    fn record_sign_in(&mut self, person: &mut Person, login: &NewSession) {
+        person.sign_ins.insert(login.session.clone(), login.time);
         self.put_person(person);
     }
 
-    fn open_session(&mut self, person: &Person, new: NewSession) -> Result<Answer, Stop> {
-        parse_key(&new.key)?;
-        self.begin_session(person.number, &new.session, new.station, Some(new.key))
+    fn open_session(&mut self, person: &Person, login: NewSession) -> Result<Answer, Failure> {
+        parse_key(&login.key)?;
+        self.begin_session(
+            person.number,
+            &login.session,
+            login.station,
+            Some(login.key),
+        )
     }
 }
 
 /// Carries out an act that is signed with the key of a session. The answer is stored with the session, even if it is a
 /// refusal. No node can therefore propose the act again when circumstances have changed.
-pub(crate) fn act<T: Tables>(tables: &T, now: u64, note: &str) -> Result<(Answer, Changes), Stop> {
+pub(crate) fn apply_proven_act<T: Tables>(
+    tables: &T,
+    now: u64,
+    note: &str,
+) -> Result<(Answer, Changes), Failure> {
     let mut rows = Rows::new(tables, now);
-    rows.require(RuleChange::ProvenActs)?;
+    rows.require_rule(RuleChange::ProvenActs)?;
     let mut session = None;
-    let signed = Stop::separate(rows.verify(note, 1, |act: &SessionAct| {
+    let signed_act = Failure::split_refusal(rows.verify(note, 1, |act: &SessionAct| {
         session = rows.session(&act.session)?;
         Ok(session
             .iter()
@@ -117,19 +134,19 @@ pub(crate) fn act<T: Tables>(tables: &T, now: u64, note: &str) -> Result<(Answer
             .collect())
     }))?;
     let session = session.ok_or(Refusal::SignedOut)?;
-    let (signed, _) = signed?;
-    let (hash, number) = (signed.session, signed.number);
+    let (signed_act, _) = signed_act?;
+    let (hash, number) = (signed_act.session, signed_act.number);
     if let Some(answer) = session.answer_to(number) {
         return Ok((answer, Changes::default()));
     }
-    let outcome = rows.author(&hash)?.act(&hash, signed.act);
-    let answer = Stop::separate(outcome)?.unwrap_or_else(|refusal| {
+    let outcome = rows.author(&hash)?.act(&hash, signed_act.act);
+    let answer = Failure::split_refusal(outcome)?.unwrap_or_else(|refusal| {
         rows = Rows::new(tables, now);
         Answer::Refused(refusal)
     });
     // A session that has just ended has no row any more.
     if let Some(mut session) = rows.session(&hash)? {
-        session.remember(number, answer.clone());
+        session.store_answer(number, answer.clone());
         rows.put_session(&hash, &session);
     }
     Ok((answer, rows.into_changes()))

@@ -7,7 +7,7 @@ use crate::answer::Refusal;
 use crate::command::MailedImage;
 use crate::state::item::Message;
 use crate::state::rows::{IMAGES, KnownImage, Rows, SENDERS};
-use crate::stop::Stop;
+use crate::stop::Failure;
 
 /// A limit on the number of photographs and on their bytes.
 #[derive(Debug, Clone, Copy)]
@@ -17,19 +17,19 @@ struct Quota {
 }
 
 /// For one precinct or one sender. A volunteer may send the sheets of a whole county.
-const PER_SENDER: Quota = Quota {
+const SENDER_QUOTA: Quota = Quota {
     images: 200,
     bytes: 256 << 20,
 };
 
 /// For all photographs that come by mail.
-const MAIL_TOTAL: Quota = Quota {
+const MAIL_QUOTA: Quota = Quota {
     images: 10_000,
     bytes: 8 << 30,
 };
 
 /// In total: ten for each of 2,000 precincts.
-const TOTAL: Quota = Quota {
+const TOTAL_QUOTA: Quota = Quota {
     images: 20_000,
     bytes: 16 << 30,
 };
@@ -39,21 +39,21 @@ const MAIL_PREFIX: &str = "mail ";
 
 impl<T: Tables> Rows<'_, T> {
     /// Refuses photographs that would exceed a limit.
-    pub(crate) fn check_volume(
+    pub(crate) fn check_quotas(
         &self,
-        origin: &str,
+        quota_owner: &str,
         new_images: &[MailedImage],
-    ) -> Result<(), Stop> {
-        let known = self.all(IMAGES)?;
+    ) -> Result<(), Failure> {
+        let known_images = self.all(IMAGES)?;
         let is_mailed = |image: &KnownImage| {
             image
                 .from
                 .as_ref()
                 .is_some_and(|from| from.starts_with(MAIL_PREFIX))
         };
-        let is_same_origin = |image: &KnownImage| image.from.as_deref() == Some(origin);
+        let is_same_origin = |image: &KnownImage| image.from.as_deref() == Some(quota_owner);
         let exceeds = |quota: Quota, counted: &dyn Fn(&KnownImage) -> bool| {
-            let counted = known.iter().filter(|image| counted(image));
+            let counted = known_images.iter().filter(|image| counted(image));
             let sizes = counted
                 .map(|image| image.bytes)
                 .chain(new_images.iter().map(|image| image.bytes));
@@ -62,11 +62,11 @@ impl<T: Tables> Rows<'_, T> {
             });
             images > quota.images || bytes > quota.bytes
         };
-        let why = if exceeds(PER_SENDER, &is_same_origin) {
+        let why = if exceeds(SENDER_QUOTA, &is_same_origin) {
             "headquarters cannot accept more photographs from this sender; ask to be called instead"
-        } else if origin.starts_with(MAIL_PREFIX) && exceeds(MAIL_TOTAL, &is_mailed) {
+        } else if quota_owner.starts_with(MAIL_PREFIX) && exceeds(MAIL_QUOTA, &is_mailed) {
             "headquarters cannot accept more photographs by mail; ask to be called instead"
-        } else if exceeds(TOTAL, &|_| true) {
+        } else if exceeds(TOTAL_QUOTA, &|_| true) {
             "headquarters cannot accept more photographs; ask to be called instead"
         } else {
             return Ok(());
@@ -84,7 +84,7 @@ impl<T: Tables> Rows<'_, T> {
 }
 
 /// The sender's address or the precinct, whose limit the photographs count towards.
-pub(crate) fn origin(mail: Option<&Message>, unit: Option<&str>) -> String {
+pub(crate) fn quota_owner(mail: Option<&Message>, unit: Option<&str>) -> String {
     match mail {
         Some(Message { sender, .. }) => format!("{MAIL_PREFIX}{}", address(sender)),
         None => format!("unit {}", unit.unwrap_or_default()),
@@ -93,6 +93,6 @@ pub(crate) fn origin(mail: Option<&Message>, unit: Option<&str>) -> String {
 
 /// The address of a sender: the last word, after any name.
 pub(crate) fn address(sender: &str) -> String {
-    let last = sender.split_whitespace().next_back();
-    last.unwrap_or_default().to_lowercase()
+    let last_word = sender.split_whitespace().next_back();
+    last_word.unwrap_or_default().to_lowercase()
 }

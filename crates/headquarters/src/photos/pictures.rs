@@ -6,21 +6,21 @@ use crate::answer::{Answer, Refusal};
 use crate::item_id::ItemId;
 use crate::people::staff::Author;
 use crate::state::item::{DisplaySettings, Image, Item, ItemContent};
-use crate::state::rows::{ENDED, IMAGES, KnownImage, Rows, item_key};
-use crate::stop::Stop;
+use crate::state::rows::{ENDED_ITEMS, IMAGES, KnownImage, Rows, item_key};
+use crate::stop::Failure;
 
 /// Most sheets in one picture. More would be illegible.
 const MAX_SHEETS: usize = 12;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Saves the display settings of an image, for this item and for later items with the same image.
-    pub(crate) fn adjust(
+    pub(crate) fn adjust_image(
         &mut self,
         id: ItemId,
         image: usize,
         shown: DisplaySettings,
-    ) -> Result<Answer, Stop> {
-        let mut item = self.own_item(id)?;
+    ) -> Result<Answer, Failure> {
+        let mut item = self.held_item(id)?;
         if let Some(image) = item.matter.images_mut().get_mut(image) {
             image.shown = shown;
             if let Some(known) = self.rows.get(IMAGES, &image.hash)? {
@@ -32,26 +32,26 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Creates an item for another sheet in a photograph. It has its own precinct, readings and outcome.
-    pub(crate) fn add_sheet(&mut self, id: ItemId) -> Result<Answer, Stop> {
-        let item = self.own_item(id)?;
+    pub(crate) fn add_sheet(&mut self, id: ItemId) -> Result<Answer, Failure> {
+        let item = self.held_item(id)?;
         if !matches!(item.matter, ItemContent::Photo { .. }) {
             return Err(Refusal::malformed("this is not a photograph").into());
         }
-        self.rows.require(RuleChange::SettledReadings)?;
-        let mut sheets = item.sheets;
-        if sheets.is_empty() {
-            sheets.push(id);
+        self.rows.require_rule(RuleChange::SettledReadings)?;
+        let mut sheet_items = item.sheets;
+        if sheet_items.is_empty() {
+            sheet_items.push(id);
         }
-        if sheets.len() >= MAX_SHEETS {
+        if sheet_items.len() >= MAX_SHEETS {
             let what =
                 format!("a picture has at most {MAX_SHEETS} sheets; ask for another picture");
             return Err(Refusal::malformed(what).into());
         }
-        let added = self.rows.new_item(item.matter, None)?.id;
-        sheets.push(added);
-        for sheet in &sheets {
-            if let Some(mut item) = self.rows.any_item(*sheet)? {
-                item.sheets.clone_from(&sheets);
+        let new_id = self.rows.new_item(item.matter, None)?.id;
+        sheet_items.push(new_id);
+        for sheet_id in &sheet_items {
+            if let Some(mut item) = self.rows.any_item(*sheet_id)? {
+                item.sheets.clone_from(&sheet_items);
                 if item.end.is_some() {
                     self.rows.put_ended(&item);
                 } else {
@@ -59,7 +59,7 @@ impl<T: Tables> Author<'_, '_, T> {
                 }
             }
         }
-        Ok(Answer::with(added))
+        Ok(Answer::with(new_id))
     }
 }
 
@@ -68,7 +68,7 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn any_item(&self, id: ItemId) -> Result<Option<Item>, Fault> {
         match self.open_item(id)? {
             Some(item) => Ok(Some(item)),
-            None => self.get(ENDED, &item_key(id)),
+            None => self.get(ENDED_ITEMS, &item_key(id)),
         }
     }
 

@@ -20,26 +20,26 @@ use crate::command::MailedImage;
 use crate::people::staff::MAX_CLOCK_SKEW_MS;
 use crate::signed::Signable;
 use crate::state::item::{DisplaySettings, Ending, ItemContent};
-use crate::state::rows::{ENDED, IMAGES, Kind, KnownImage, Rows};
-use crate::stop::Stop;
+use crate::state::rows::{ENDED_ITEMS, IMAGES, KnownImage, RowKind, Rows};
+use crate::stop::Failure;
 use crate::view::Headquarters;
 
 /// The signed notes about a photographed sheet, by its unit and its hash.
-pub(crate) const SCANS: Kind<Scan> = Kind::new("work/scan/");
+pub(crate) const SCANS: RowKind<Scan> = RowKind::new("work/scan/");
 /// The key of a released copy's row in [`SCANS`], by the copy's hash.
-pub(crate) const SCAN_COPIES: Kind<String> = Kind::new("work/scan-copy/");
+pub(crate) const SCAN_COPIES: RowKind<String> = RowKind::new("work/scan-copy/");
 
 /// How many people must sign to release a copy.
 const SIGNERS_TO_RELEASE: usize = 2;
 
 /// The largest copy, in bytes.
-const LARGEST_COPY: u64 = 8 << 20;
+const MAX_COPY_BYTES: u64 = 8 << 20;
 
 /// The media types that a copy may have: images that browsers display without running anything in them.
 pub const COPY_MEDIA_TYPES: [&str; 3] = ["image/jpeg", "image/png", "image/webp"];
 
 /// The value of `KnownImage::from` for images of copies.
-const COPY: &str = "scan";
+const COPY_SOURCE: &str = "scan";
 
 /// Releases a copy of a photographed sheet to the public, or withdraws it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -127,7 +127,7 @@ impl Scan {
     }
 
     /// Whether this repeats the latest signed text about the photograph.
-    fn is_known(&self, release: &ScanRelease) -> bool {
+    fn is_repeat(&self, release: &ScanRelease) -> bool {
         let latest = self.waiting.as_ref().or(self.released.as_ref());
         release.time == self.time && latest.map(|latest| &latest.copy) == release.copy.as_ref()
     }
@@ -152,29 +152,29 @@ impl Scan {
 impl<T: Tables> Rows<'_, T> {
     /// The rows of released copies, which remain when personal data is deleted. Waiting copies are dropped.
     pub(crate) fn keep_released_scans(&mut self) -> Result<Vec<String>, Fault> {
-        let mut retained = Vec::new();
+        let mut kept_rows = Vec::new();
         for mut scan in self.all(SCANS)? {
             scan.waiting = None;
             let Some(released) = &scan.released else {
                 continue;
             };
             let copy = &released.copy.hash;
-            retained.extend([
-                SCANS.row(&scan.key()),
-                SCAN_COPIES.row(copy),
-                IMAGES.row(copy),
+            kept_rows.extend([
+                SCANS.full_key(&scan.key()),
+                SCAN_COPIES.full_key(copy),
+                IMAGES.full_key(copy),
             ]);
             self.put(SCANS, &scan.key(), &scan);
         }
-        Ok(retained)
+        Ok(kept_rows)
     }
 
     /// Applies a note about a copy. With one signature the copy waits, with two it is released.
-    pub(crate) fn release_scan(&mut self, note: &str) -> Result<Answer, Stop> {
-        self.require(RuleChange::ReleasedScans)?;
+    pub(crate) fn release_scan(&mut self, note: &str) -> Result<Answer, Failure> {
+        self.require_rule(RuleChange::ReleasedScans)?;
         let mut keys = self.ledger().keys_of(KeyRole::Publisher)?;
         keys.extend(self.ledger().keys_of(KeyRole::Reviewer)?);
-        let (release, signers) = self.verify::<ScanRelease>(note, 1, |_| Ok(keys))?;
+        let (release, signer_count) = self.verify::<ScanRelease>(note, 1, |_| Ok(keys))?;
         let unit = self.known_unit(&release.unit)?.to_string();
         let key = format!("{unit}/{}", release.original);
         let mut scan = self.get(SCANS, &key)?.unwrap_or_else(|| Scan {
@@ -182,56 +182,56 @@ impl<T: Tables> Rows<'_, T> {
             original: release.original.clone(),
             ..Scan::default()
         });
-        if !scan.is_known(&release) {
+        if !scan.is_repeat(&release) {
             self.check_scan(&scan, &release)?;
         }
         scan.time = release.time;
         let Some(copy) = release.copy else {
-            if let Some(old) = scan.released.take() {
-                self.remove(SCAN_COPIES, &old.copy.hash);
+            if let Some(old_copy) = scan.released.take() {
+                self.remove(SCAN_COPIES, &old_copy.copy.hash);
             }
             scan.waiting = None;
             self.put(SCANS, &key, &scan);
             return Ok(Answer::DONE);
         };
         self.announce_copy(&copy)?;
-        let signed = SignedCopy {
+        let signed_copy = SignedCopy {
             copy,
             note: note.to_owned(),
         };
-        if signers >= SIGNERS_TO_RELEASE {
-            if let Some(old) = scan.released.take() {
-                self.remove(SCAN_COPIES, &old.copy.hash);
+        if signer_count >= SIGNERS_TO_RELEASE {
+            if let Some(old_copy) = scan.released.take() {
+                self.remove(SCAN_COPIES, &old_copy.copy.hash);
             }
-            self.put(SCAN_COPIES, &signed.copy.hash, &key);
-            (scan.released, scan.waiting) = (Some(signed), None);
+            self.put(SCAN_COPIES, &signed_copy.copy.hash, &key);
+            (scan.released, scan.waiting) = (Some(signed_copy), None);
         } else if scan
             .released
             .as_ref()
-            .is_none_or(|known| known.copy != signed.copy)
+            .is_none_or(|known| known.copy != signed_copy.copy)
         {
             // The released copy remains until two people have signed the new one.
-            scan.waiting = Some(signed);
+            scan.waiting = Some(signed_copy);
         }
         self.put(SCANS, &key, &scan);
         Ok(Answer::DONE)
     }
 
     /// Refuses a text that is older than the latest one, or about a photograph that the log does not have.
-    fn check_scan(&self, scan: &Scan, release: &ScanRelease) -> Result<(), Stop> {
+    fn check_scan(&self, scan: &Scan, release: &ScanRelease) -> Result<(), Failure> {
         if release.time <= scan.time || release.time > self.now.saturating_add(MAX_CLOCK_SKEW_MS) {
             let what =
                 "something newer was signed about this photograph, or a clock is wrong; sign again";
             return Err(Refusal::malformed(what).into());
         }
         match b64::decode_hash(&release.original) {
-            Some(original) if self.shows_sheet(scan, &original)? => Ok(()),
+            Some(original) if self.is_evidence(scan, &original)? => Ok(()),
             Some(_) | None => Err(Refusal::NotRecorded.into()),
         }
     }
 
     /// Whether a leaf of the unit refers to the photograph.
-    fn shows_sheet(&self, scan: &Scan, original: &Hash) -> Result<bool, Stop> {
+    fn is_evidence(&self, scan: &Scan, original: &Hash) -> Result<bool, Failure> {
         let (ledger, unit) = (self.ledger(), self.known_unit(&scan.unit)?);
         for change in ledger.trail(&unit)? {
             let entry = ledger.leaf(change.leaf.index)?.unwrap_or_default();
@@ -250,9 +250,9 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Announces a copy, so that the nodes accept its bytes. Refuses photographs that came to headquarters, because
     /// their names are not covered.
-    fn announce_copy(&mut self, copy: &MailedImage) -> Result<(), Stop> {
+    fn announce_copy(&mut self, copy: &MailedImage) -> Result<(), Failure> {
         let is_valid = b64::decode_hash(&copy.hash).is_some()
-            && (1..=LARGEST_COPY).contains(&copy.bytes)
+            && (1..=MAX_COPY_BYTES).contains(&copy.bytes)
             && COPY_MEDIA_TYPES.contains(&copy.media_type.as_str());
         if !is_valid {
             let what = "a copy is a JPEG, PNG or WebP picture of at most 8 MiB";
@@ -263,7 +263,7 @@ impl<T: Tables> Rows<'_, T> {
                 hash: copy.hash.clone(),
                 bytes: copy.bytes,
                 stored: false,
-                from: Some(COPY.to_owned()),
+                from: Some(COPY_SOURCE.to_owned()),
                 shown: DisplaySettings::default(),
             }),
             Some(known) if known.is_copy() => {}
@@ -280,7 +280,7 @@ impl<T: Tables> Headquarters<'_, T> {
     /// The released copies of a unit's sheets that a majority of the nodes has stored.
     pub fn released_scans(&self, unit: &str) -> Result<Vec<Scan>, Fault> {
         let mut scans = Vec::new();
-        for scan in self.rows.under(SCANS, &format!("{unit}/"))? {
+        for scan in self.rows.with_prefix(SCANS, &format!("{unit}/"))? {
             if let Some(released) = &scan.released
                 && self.rows.is_stored(&released.copy.hash)?
             {
@@ -300,9 +300,9 @@ impl<T: Tables> Headquarters<'_, T> {
 
     /// Every photographed sheet whose report is in the log, with the state of its copy.
     pub fn scans(&self) -> Result<Vec<ScanView>, Fault> {
-        let mut signed = self.rows.all(SCANS)?;
+        let mut signed_scans = self.rows.all(SCANS)?;
         let mut views = Vec::new();
-        for item in self.rows.all(ENDED)? {
+        for item in self.rows.all(ENDED_ITEMS)? {
             let is_recorded = item
                 .end
                 .as_ref()
@@ -314,8 +314,8 @@ impl<T: Tables> Headquarters<'_, T> {
             };
             for image in images {
                 let is_same = |scan: &Scan| scan.unit == unit && scan.original == image.hash;
-                let view = match signed.iter().position(is_same) {
-                    Some(index) => signed.swap_remove(index).view(image.media_type),
+                let view = match signed_scans.iter().position(is_same) {
+                    Some(index) => signed_scans.swap_remove(index).view(image.media_type),
                     None => ScanView {
                         unit: unit.clone(),
                         original: image.hash,
@@ -328,7 +328,7 @@ impl<T: Tables> Headquarters<'_, T> {
                 views.push(view);
             }
         }
-        views.extend(signed.iter().map(|scan| scan.view(String::new())));
+        views.extend(signed_scans.iter().map(|scan| scan.view(String::new())));
         views.sort_by(|one, other| (&one.unit, &one.original).cmp(&(&other.unit, &other.original)));
         views.dedup_by(|one, other| (&one.unit, &one.original) == (&other.unit, &other.original));
         Ok(views)
@@ -338,6 +338,6 @@ impl<T: Tables> Headquarters<'_, T> {
 impl KnownImage {
     /// Whether it is a copy with covered names.
     pub(crate) fn is_copy(&self) -> bool {
-        self.from.as_deref() == Some(COPY)
+        self.from.as_deref() == Some(COPY_SOURCE)
     }
 }

@@ -4,7 +4,7 @@ use super::{Check, Topic, age_in_words};
 use crate::views::responses::Machines;
 
 /// The canary reports once a minute. Its last two reports must be this recent, so that one sent by hand does not pass.
-const CANARY_SECONDS: u64 = 300;
+const MAX_CANARY_AGE_SECONDS: u64 = 300;
 
 /// What one node knows of the cluster.
 #[derive(Debug)]
@@ -32,11 +32,11 @@ pub enum CanaryReports {
 
 impl ClusterFacts {
     pub(super) fn checks(&self) -> [Check; 3] {
-        [self.nodes(), self.build(), self.canary.check()]
+        [self.check_nodes(), self.check_build(), self.canary.check()]
     }
 
     /// A node can find faults, but it cannot prove health: it does not see the other nodes' disks and certificates.
-    fn nodes(&self) -> Check {
+    fn check_nodes(&self) -> Check {
         let Machines {
             nodes,
             answer,
@@ -55,13 +55,13 @@ impl ClusterFacts {
         Check::not_checked(Topic::Nodes, evidence, "run `tally doctor --readiness`")
     }
 
-    fn build(&self) -> Check {
-        const FREEZE: &str = "run `tally cluster freeze --key ADMIN.key`";
+    fn check_build(&self) -> Check {
+        const FREEZE_ADVICE: &str = "run `tally cluster freeze --key ADMIN.key`";
         match self.allowed_builds.as_slice() {
             [] => Check::missing(
                 Topic::Build,
                 "the build is not frozen",
-                format!("on the eve, {FREEZE}"),
+                format!("on the eve, {FREEZE_ADVICE}"),
             ),
             [build] if self.excluded.is_empty() => Check::proven(
                 Topic::Build,
@@ -82,7 +82,7 @@ impl ClusterFacts {
                     "an upgrade is under way: builds {} may take part",
                     builds.join(" and ")
                 ),
-                format!("finish it with `tally cluster restart`, then {FREEZE}"),
+                format!("finish it with `tally cluster restart`, then {FREEZE_ADVICE}"),
             ),
         }
     }
@@ -99,10 +99,10 @@ impl CanaryReports {
             );
         };
         let evidence = match ages.as_slice() {
-            [last, before, ..] if *before <= CANARY_SECONDS => {
-                let [last, before] = [*last, *before].map(age_in_words);
+            [last, second_last, ..] if *second_last <= MAX_CANARY_AGE_SECONDS => {
+                let [last, second_last] = [*last, *second_last].map(age_in_words);
                 let evidence =
-                    format!("the canary's last reports got receipts {last} and {before} ago");
+                    format!("the canary's last reports got receipts {last} and {second_last} ago");
                 return Check::proven(
                     Topic::Canary,
                     evidence,
@@ -112,7 +112,7 @@ impl CanaryReports {
             [last, ..] => format!(
                 "the canary last reported {} ago; two reports within {} are needed",
                 age_in_words(*last),
-                age_in_words(CANARY_SECONDS)
+                age_in_words(MAX_CANARY_AGE_SECONDS)
             ),
             [] => "the canary has not reported".to_owned(),
         };

@@ -125,44 +125,44 @@ impl Readiness {
     /// The list as one node can judge it.
     pub fn of_node(cluster: &ClusterFacts, people: Headcount) -> Self {
         let checks = cluster.checks().into_iter().chain(people.checks());
-        let list = Self {
+        let readiness = Self {
             counties: people.counties,
             roles: people.roles,
             ..Self::unknown("", "")
         };
-        list.with(checks)
+        readiness.with(checks)
     }
 
     /// The list if no node has sent one, with the cause and its remedy.
     pub fn unknown(cause: &str, remedy: &str) -> Self {
-        let of_node = |topic| Check::not_checked(topic, cause, remedy);
-        let outside = |topic, evidence, flags| {
+        let node_check = |topic| Check::not_checked(topic, cause, remedy);
+        let external_check = |topic, evidence, flags| {
             let remedy = format!("run `tally doctor --readiness {flags}`");
             Check::not_checked(topic, evidence, remedy)
         };
         Self {
             verdict: Verdict::NotProven,
             checks: vec![
-                of_node(Topic::Nodes),
-                outside(
+                node_check(Topic::Nodes),
+                external_check(
                     Topic::Phones,
                     "the address that phones open was not given",
                     "--page HOST",
                 ),
-                of_node(Topic::Build),
-                outside(
+                node_check(Topic::Build),
+                external_check(
                     Topic::Backup,
                     "the folder of the backups was not given",
                     "--backups DIR",
                 ),
-                of_node(Topic::Canary),
-                outside(
+                node_check(Topic::Canary),
+                external_check(
                     Topic::Alerts,
                     "the address of Prometheus was not given",
                     "--prometheus URL",
                 ),
-                of_node(Topic::Chairs),
-                of_node(Topic::Staff),
+                node_check(Topic::Chairs),
+                node_check(Topic::Staff),
             ],
             counties: Vec::new(),
             roles: Vec::new(),
@@ -174,11 +174,11 @@ impl Readiness {
     #[must_use]
     pub fn with(mut self, checks: impl IntoIterator<Item = Check>) -> Self {
         for check in checks {
-            let listed = self.checks.iter_mut().find(|it| it.topic == check.topic);
-            if let Some(listed) = listed
-                && (check.is_missing_now() || !listed.is_missing_now())
+            let current_check = self.checks.iter_mut().find(|it| it.topic == check.topic);
+            if let Some(current_check) = current_check
+                && (check.is_missing_now() || !current_check.is_missing_now())
             {
-                *listed = check;
+                *current_check = check;
             }
         }
         self.verdict = match [State::Missing, State::NotChecked].map(|it| self.count(it)) {

@@ -12,7 +12,7 @@ use crate::state::person::{Person, PersonNumber, Role};
 use crate::view::Headquarters;
 
 /// How many of a hundred chairs in each county must have practised.
-const PRACTISED_PERCENT: u64 = 80;
+const MIN_PRACTISED_PERCENT: u64 = 80;
 
 /// The chairs and the people at headquarters.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -88,7 +88,7 @@ impl<T: Tables> Headquarters<'_, T> {
         for county in &mut counties {
             let needed = county
                 .chairs
-                .saturating_mul(PRACTISED_PERCENT)
+                .saturating_mul(MIN_PRACTISED_PERCENT)
                 .div_ceil(100);
             county.lacking = needed.saturating_sub(county.practised);
         }
@@ -122,30 +122,32 @@ impl<T: Tables> Headquarters<'_, T> {
 /// The number of people among the owners of these keys who have no number at headquarters.
 fn holders_of_key_files(keys: &[String]) -> u64 {
     let keys = keys.iter().flat_map(|key| VerifierKey::parse_enrolled(key));
-    let files = keys.filter(|key| PersonNumber::of_key(key.name()).is_none());
-    let names: BTreeSet<String> = files.map(|key| key.name().as_str().to_owned()).collect();
+    let file_keys = keys.filter(|key| PersonNumber::of_key(key.name()).is_none());
+    let names: BTreeSet<String> = file_keys
+        .map(|key| key.name().as_str().to_owned())
+        .collect();
     u64::try_from(names.len()).unwrap_or_default()
 }
 
 impl Headcount {
     pub(super) fn checks(&self) -> [Check; 2] {
-        [self.chairs(), self.staff()]
+        [self.check_chairs(), self.check_staff()]
     }
 
-    fn chairs(&self) -> Check {
+    fn check_chairs(&self) -> Check {
         let sum = |count: fn(&CountyChairs) -> u64| self.counties.iter().map(count).sum::<u64>();
         let (practised, chairs) = (sum(|it| it.practised), sum(|it| it.chairs));
         let evidence = format!("{practised} of {chairs} chairs have practised");
         match self.counties.iter().filter(|it| it.lacking > 0).count() {
             0 => Check::proven(
                 Topic::Chairs,
-                format!("{evidence}, at least {PRACTISED_PERCENT}% in every county"),
+                format!("{evidence}, at least {MIN_PRACTISED_PERCENT}% in every county"),
                 "that their phones have a signal in the caucus rooms",
             ),
-            behind => Check::missing(
+            counties_behind => Check::missing(
                 Topic::Chairs,
                 format!(
-                    "{evidence}, fewer than {PRACTISED_PERCENT}% in {behind} of {} counties",
+                    "{evidence}, fewer than {MIN_PRACTISED_PERCENT}% in {counties_behind} of {} counties",
                     self.counties.len()
                 ),
                 "ask them to open their cards and practise once; Chairs at /desk lists them, with the numbers from \
@@ -154,8 +156,8 @@ impl Headcount {
         }
     }
 
-    fn staff(&self) -> Check {
-        const REGISTRARS: &str = "--key REGISTRAR-1.key --key REGISTRAR-2.key";
+    fn check_staff(&self) -> Check {
+        const REGISTRAR_FLAGS: &str = "--key REGISTRAR-1.key --key REGISTRAR-2.key";
         let evidence: Vec<String> = self.roles.iter().map(RoleCards::describe).collect();
         let evidence = evidence.join(", ");
         let understaffed = || self.roles.iter().filter(|it| it.people < it.needed);
@@ -168,11 +170,11 @@ impl Headcount {
         }
         let remedy = if understaffed().any(|it| it.unadmitted > 0) {
             format!(
-                "admit their keys with `tally headquarters admit {REGISTRARS}`, or replace revoked cards"
+                "admit their keys with `tally headquarters admit {REGISTRAR_FLAGS}`, or replace revoked cards"
             )
         } else {
             format!(
-                "list more people by name and role, and run `tally headquarters cards LIST --out CARDS.pdf {REGISTRARS}`"
+                "list more people by name and role, and run `tally headquarters cards LIST --out CARDS.pdf {REGISTRAR_FLAGS}`"
             )
         };
         Check::missing(Topic::Staff, evidence, remedy)
@@ -189,7 +191,7 @@ impl RoleCards {
             Role::Mailbox => "mail program",
         };
         let plural = if self.people == 1 { "" } else { "s" };
-        let keys = if self.role == Role::Publisher {
+        let key_caveat = if self.role == Role::Publisher {
             " if no one has both a card and a key file"
         } else {
             ""
@@ -199,7 +201,7 @@ impl RoleCards {
             cards => format!("; {cards} more cannot sign"),
         };
         format!(
-            "{} {role}{plural}{keys} ({} needed{unadmitted})",
+            "{} {role}{plural}{key_caveat} ({} needed{unadmitted})",
             self.people, self.needed
         )
     }

@@ -53,6 +53,6 @@ const fn lane_of(caller: Caller) -> Lane {
     }
 }
 
-const fn count_and_duration(ended: EndedItems) -> (u32, Duration) {
-    (ended.items, Duration::from_millis(ended.held_ms))
+const fn count_and_duration(totals: EndedItems) -> (u32, Duration) {
+    (totals.items, Duration::from_millis(totals.held_ms))
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::item_id::ItemId;
 use crate::queue::Queue;
-use crate::state::call_word::word_of;
+use crate::state::call_word::code_word;
 use crate::state::person::PersonNumber;
 
 /// Placeholder for a figure that cannot be read.
@@ -406,14 +406,14 @@ impl Item {
     }
 
     /// The code word that the operator says first when calling a chair. Her page displays it too.
-    pub(crate) fn word(&self) -> Option<&'static str> {
-        self.is_chair_call().then(|| word_of(self.id, self.came))
+    pub(crate) fn call_word(&self) -> Option<&'static str> {
+        self.is_chair_call().then(|| code_word(self.id, self.came))
     }
 
-    /// Whether the chair has not been asked about it yet: the call is among the `open` items.
-    pub(crate) fn waits_for_chair(&self, open: &[Self]) -> bool {
+    /// Whether the chair has not been asked about it yet: the call is among the `open_items` items.
+    pub(crate) fn waits_for_chair(&self, open_items: &[Self]) -> bool {
         let call = self.waits_for;
-        call.is_some_and(|call| open.iter().any(|item| item.id == call))
+        call.is_some_and(|call| open_items.iter().any(|item| item.id == call))
     }
 
     /// Whether everything has arrived that is needed to start work on it.
@@ -434,13 +434,13 @@ impl Item {
     /// Another person's reading with the same figures as this person's.
     pub fn agreeing_with(&self, person: PersonNumber) -> Option<&Reading> {
         let own = self.reading_of(person)?;
-        let mut others = self.readings.iter().filter(|other| other.by != person);
-        others.find(|other| other.figures == own.figures)
+        let mut other_readings = self.readings.iter().filter(|other| other.by != person);
+        other_readings.find(|other| other.figures == own.figures)
     }
 
     /// Whether this person can take the item: the person has not entered its figures yet, or is one of two who must
     /// settle a difference. The person who looked at it last does not get it again.
-    pub(crate) fn is_open_to(
+    pub(crate) fn can_be_taken_by(
         &self,
         person: PersonNumber,
         present: &BTreeSet<PersonNumber>,
@@ -464,15 +464,15 @@ impl Item {
     /// The other person's reading that is closest to this person's, if both have one.
     pub(crate) fn other_reading(&self, person: PersonNumber) -> Option<&Reading> {
         let own = self.reading_of(person)?;
-        let others = self.readings.iter().filter(|other| other.by != person);
-        others.min_by_key(|other| own.differs_from(other).len())
+        let other_readings = self.readings.iter().filter(|other| other.by != person);
+        other_readings.min_by_key(|other| own.differing_names(other).len())
     }
 
     /// The figures on which two people agree, if any two do.
     pub fn agreed_figures(&self) -> Option<&BTreeMap<String, String>> {
         let mut readings = self.readings.iter();
-        let agreed = readings.find(|reading| self.agreeing_with(reading.by).is_some());
-        agreed.map(|reading| &reading.figures)
+        let agreed_reading = readings.find(|reading| self.agreeing_with(reading.by).is_some());
+        agreed_reading.map(|reading| &reading.figures)
     }
 
     /// The report that this person must also sign. Both have read the same figures, and the first of them who could
@@ -482,14 +482,14 @@ impl Item {
         let position = |by| self.readings.iter().position(|reading| reading.by == by);
         let other_is_first = position(other.by) < position(person);
         let own = self.reading_of(person)?;
-        let is_written = other_is_first || own.note.is_none();
-        other.note.as_deref().filter(|_| is_written)
+        let uses_other_note = other_is_first || own.note.is_none();
+        other.note.as_deref().filter(|_| uses_other_note)
     }
 }
 
 impl Reading {
     /// The names of the figures that differ.
-    pub(crate) fn differs_from(&self, other: &Self) -> Vec<String> {
+    pub(crate) fn differing_names(&self, other: &Self) -> Vec<String> {
         let names = self.figures.keys().chain(other.figures.keys());
         let differing = names.filter(|name| self.figures.get(*name) != other.figures.get(*name));
         let names: BTreeSet<&String> = differing.collect();

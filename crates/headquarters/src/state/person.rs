@@ -242,7 +242,7 @@ const ADMISSION_WAIT_MS: u64 = 10 * 60 * 1000;
 
 impl AdmissionRequest {
     /// Whether the desk still waits.
-    pub(crate) const fn waits(&self, now: u64) -> bool {
+    pub(crate) const fn is_waiting(&self, now: u64) -> bool {
         now.saturating_sub(self.since) < ADMISSION_WAIT_MS
     }
 }
@@ -253,7 +253,7 @@ const ABSENT_AFTER_MS: u64 = 3 * 60 * 1000;
 
 /// How long a browser may send nothing before its session ends. The page sends signs of life until five minutes after
 /// the last touch, so a desk is signed out ten minutes after its user has left.
-const IDLE_MS: u64 = 5 * 60 * 1000;
+const IDLE_AFTER_MS: u64 = 5 * 60 * 1000;
 
 /// How long after signing in a person may do what needs a fresh PIN, such as admitting people. This leaves time to look
 /// for a security key.
@@ -271,7 +271,7 @@ impl Session {
                 .answers
                 .keys()
                 .next()
-                .is_some_and(|first| number < *first);
+                .is_some_and(|oldest| number < *oldest);
         if is_too_old {
             return Some(Answer::Refused(Refusal::malformed(
                 "later acts were carried out already",
@@ -281,7 +281,7 @@ impl Session {
     }
 
     /// Stores the answer to an act.
-    pub(crate) fn remember(&mut self, number: u64, answer: Answer) {
+    pub(crate) fn store_answer(&mut self, number: u64, answer: Answer) {
         self.answers.insert(number, answer);
         while self.answers.len() > MAX_STORED_ANSWERS {
             self.answers.pop_first();
@@ -290,7 +290,7 @@ impl Session {
 
     /// Whether the session has ended because the browser sent nothing for too long.
     pub(crate) const fn is_idle(&self, now: u64) -> bool {
-        now.saturating_sub(self.seen) >= IDLE_MS
+        now.saturating_sub(self.seen) >= IDLE_AFTER_MS
     }
 
     /// Whether the person has just signed in.

@@ -21,15 +21,15 @@ pub(crate) struct PinLock {
 impl PinLock {
     /// The remaining time in seconds. None if the lock has ended.
     pub(crate) fn seconds_left(&self, now: u64) -> Option<u64> {
-        let left = self.until.saturating_sub(now);
-        (left > 0).then(|| left.div_ceil(1000))
+        let left_ms = self.until.saturating_sub(now);
+        (left_ms > 0).then(|| left_ms.div_ceil(1000))
     }
 
-    /// The next lock, which depends on the previous one, `before`.
-    pub(crate) fn after(before: Option<Self>, now: u64) -> Self {
-        let times = before.map_or(0, |lock| lock.times);
-        let doubled = FIRST_LOCK_MS.checked_shl(times.into());
-        let duration = doubled.unwrap_or(LONGEST_LOCK_MS).min(LONGEST_LOCK_MS);
+    /// The next lock, which depends on the previous one, `previous`.
+    pub(crate) fn following(previous: Option<Self>, now: u64) -> Self {
+        let times = previous.map_or(0, |lock| lock.times);
+        let doubled_ms = FIRST_LOCK_MS.checked_shl(times.into());
+        let duration = doubled_ms.unwrap_or(LONGEST_LOCK_MS).min(LONGEST_LOCK_MS);
         Self {
             times: times.saturating_add(1).min(32),
             until: now.saturating_add(duration),

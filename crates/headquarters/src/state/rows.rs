@@ -15,53 +15,53 @@ use crate::state::secret::SecretHash;
 
 /// A kind of rows: the prefix of their keys and the type of their values. A module that defines the type also defines
 /// the kind.
-pub(crate) struct Kind<V>(&'static str, PhantomData<V>);
+pub(crate) struct RowKind<V>(&'static str, PhantomData<V>);
 
-impl<V> Kind<V> {
+impl<V> RowKind<V> {
     pub(crate) const fn new(prefix: &'static str) -> Self {
         Self(prefix, PhantomData)
     }
 
     /// The whole key of a row.
-    pub(crate) fn row(self, key: &str) -> String {
+    pub(crate) fn full_key(self, key: &str) -> String {
         format!("{}{key}", self.0)
     }
 }
 
-impl<V> Clone for Kind<V> {
+impl<V> Clone for RowKind<V> {
     fn clone(&self) -> Self {
         *self
     }
 }
 
-impl<V> Copy for Kind<V> {}
+impl<V> Copy for RowKind<V> {}
 
-pub(crate) const PEOPLE: Kind<Person> = Kind::new("work/person/");
+pub(crate) const PEOPLE: RowKind<Person> = RowKind::new("work/person/");
 /// The number of a card's owner, by the hash of the card's code.
-pub(crate) const CARDS: Kind<PersonNumber> = Kind::new("work/card/");
+pub(crate) const CARDS: RowKind<PersonNumber> = RowKind::new("work/card/");
 /// The number of a card's owner, by the card's public key.
-pub(crate) const CARD_KEYS: Kind<PersonNumber> = Kind::new("work/card-key/");
-pub(crate) const SESSIONS: Kind<Session> = Kind::new("work/session/");
-pub(crate) const ADMISSION_REQUESTS: Kind<AdmissionRequest> = Kind::new("work/door/");
-pub(crate) const OPEN: Kind<Item> = Kind::new("work/open/");
-pub(crate) const TAKEN: Kind<ItemId> = Kind::new("work/taken/");
+pub(crate) const CARD_KEYS: RowKind<PersonNumber> = RowKind::new("work/card-key/");
+pub(crate) const SESSIONS: RowKind<Session> = RowKind::new("work/session/");
+pub(crate) const ADMISSION_REQUESTS: RowKind<AdmissionRequest> = RowKind::new("work/door/");
+pub(crate) const OPEN_ITEMS: RowKind<Item> = RowKind::new("work/open/");
+pub(crate) const TAKEN_ITEM: RowKind<ItemId> = RowKind::new("work/taken/");
 /// The last item that a supervisor has assigned to a person.
-pub(crate) const RESERVED: Kind<ItemId> = Kind::new("work/given/");
+pub(crate) const RESERVED_ITEM: RowKind<ItemId> = RowKind::new("work/given/");
 /// The item of the second person who listens to a call, by the call.
-pub(crate) const LISTENERS: Kind<ItemId> = Kind::new("work/listener/");
-pub(crate) const ENDED: Kind<Item> = Kind::new("work/ended/");
+pub(crate) const LISTENERS: RowKind<ItemId> = RowKind::new("work/listener/");
+pub(crate) const ENDED_ITEMS: RowKind<Item> = RowKind::new("work/ended/");
 /// The item that was made from a request or a message, by the hash of its source.
-pub(crate) const SOURCES: Kind<ItemId> = Kind::new("work/source/");
-pub(crate) const IMAGES: Kind<KnownImage> = Kind::new("work/image/");
+pub(crate) const SOURCES: RowKind<ItemId> = RowKind::new("work/source/");
+pub(crate) const IMAGES: RowKind<KnownImage> = RowKind::new("work/image/");
 /// Addresses whose earlier message became a report.
-pub(crate) const SENDERS: Kind<bool> = Kind::new("work/sender/");
-pub(crate) const COUNTS: Kind<Counts> = Kind::new("work/counts");
+pub(crate) const SENDERS: RowKind<bool> = RowKind::new("work/sender/");
+pub(crate) const COUNTS: RowKind<Counts> = RowKind::new("work/counts");
 /// The number of commands that have changed what desks show.
-pub(crate) const CHANGES: Kind<u64> = Kind::new("work/changes");
-pub(crate) const FORGOTTEN: Kind<Forgotten> = Kind::new("work/forgotten");
+pub(crate) const CHANGES: RowKind<u64> = RowKind::new("work/changes");
+pub(crate) const DELETIONS: RowKind<Forgotten> = RowKind::new("work/forgotten");
 
 /// The prefix of every key of this crate.
-const ALL: &str = "work/";
+const KEY_PREFIX: &str = "work/";
 
 /// An announced image. Nodes accept only the bytes of announced images.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -180,30 +180,30 @@ impl<'a, T: Tables> Rows<'a, T> {
     }
 
     pub(crate) fn open_item(&self, id: ItemId) -> Result<Option<Item>, Fault> {
-        self.get(OPEN, &item_key(id))
+        self.get(OPEN_ITEMS, &item_key(id))
     }
 
     pub(crate) fn put_item(&mut self, item: &Item) {
-        self.put(OPEN, &item_key(item.id), item);
+        self.put(OPEN_ITEMS, &item_key(item.id), item);
     }
 
     /// The item that this person works on: the one taken last, unless it has ended, was put back or has gone to
     /// somebody else.
     pub(crate) fn current_item(&self, person: PersonNumber) -> Result<Option<Item>, Fault> {
-        let item = self.open_item_named(TAKEN, &person_key(person))?;
+        let item = self.open_item_at(TAKEN_ITEM, &person_key(person))?;
         Ok(item.filter(|item| item.is_worked_on_by(person)))
     }
 
     /// Gives an item to a person.
-    pub(crate) fn give(&mut self, item: &mut Item, to: Holder) {
+    pub(crate) fn set_holder(&mut self, item: &mut Item, to: Holder) {
         item.holder = Some(to);
         self.put_item(item);
-        self.put(TAKEN, &person_key(to.person), &item.id);
+        self.put(TAKEN_ITEM, &person_key(to.person), &item.id);
     }
 
     /// The item that a supervisor has assigned to this person, if it still waits.
     pub(crate) fn given_to(&self, person: PersonNumber) -> Result<Option<Item>, Fault> {
-        let item = self.open_item_named(RESERVED, &person_key(person))?;
+        let item = self.open_item_at(RESERVED_ITEM, &person_key(person))?;
         let waiting = item.filter(|item| item.holder.is_none());
         Ok(waiting.filter(|item| item.reserved_for(self.now) == Some(person)))
     }
@@ -212,16 +212,16 @@ impl<'a, T: Tables> Rows<'a, T> {
     pub(crate) fn reserve_for(&mut self, item: &mut Item, to: Holder) {
         item.given = Some(to);
         self.put_item(item);
-        self.put(RESERVED, &person_key(to.person), &item.id);
+        self.put(RESERVED_ITEM, &person_key(to.person), &item.id);
     }
 
     /// The item of the second person who listens to a call.
     pub(crate) fn listener_of(&self, call: ItemId) -> Result<Option<Item>, Fault> {
-        self.open_item_named(LISTENERS, &item_key(call))
+        self.open_item_at(LISTENERS, &item_key(call))
     }
 
     /// The open item whose id is in this row.
-    fn open_item_named(&self, kind: Kind<ItemId>, key: &str) -> Result<Option<Item>, Fault> {
+    fn open_item_at(&self, kind: RowKind<ItemId>, key: &str) -> Result<Option<Item>, Fault> {
         let id = self.get(kind, key)?;
         id.map_or(Ok(None), |id| self.open_item(id))
     }
@@ -233,41 +233,41 @@ impl<'a, T: Tables> Rows<'a, T> {
     /// Moves an item to the ended ones.
     pub(crate) fn put_ended(&mut self, item: &Item) {
         let key = item_key(item.id);
-        self.remove(OPEN, &key);
-        self.put(ENDED, &key, item);
+        self.remove(OPEN_ITEMS, &key);
+        self.put(ENDED_ITEMS, &key, item);
     }
 
     /// Removes an item from the ended ones and returns it.
-    pub(crate) fn take_ended(&mut self, id: ItemId) -> Result<Option<Item>, Fault> {
+    pub(crate) fn remove_ended(&mut self, id: ItemId) -> Result<Option<Item>, Fault> {
         let key = item_key(id);
-        let item = self.get(ENDED, &key)?;
-        self.remove(ENDED, &key);
+        let item = self.get(ENDED_ITEMS, &key)?;
+        self.remove(ENDED_ITEMS, &key);
         Ok(item)
     }
 
     /// Adds a command's changes, and counts it unless it has only kept a session alive.
     pub(crate) fn count_change(&mut self, changes: Changes) -> Result<(), Fault> {
-        let (before, sessions) = (self.get(CHANGES, "")?.unwrap_or(0), SESSIONS.row(""));
+        let (change_count, sessions) = (self.get(CHANGES, "")?.unwrap_or(0), SESSIONS.full_key(""));
         let is_visible_change = changes
             .rows
             .iter()
             .any(|row| !row.key.starts_with(sessions.as_bytes()));
         self.overlay.absorb(changes);
         if is_visible_change && self.follows(RuleLevel::TASKS_FOLLOW_LOG)? {
-            self.put(CHANGES, "", &before.wrapping_add(1));
+            self.put(CHANGES, "", &change_count.wrapping_add(1));
         }
         Ok(())
     }
 
-    /// Removes every row of this crate except `retained`.
-    pub(crate) fn remove_all_but(&mut self, retained: &[String]) -> Result<(), Fault> {
+    /// Removes every row of this crate except `kept_rows`.
+    pub(crate) fn remove_all_but(&mut self, kept_rows: &[String]) -> Result<(), Fault> {
         let mut keys = Vec::new();
         self.overlay
-            .scan(Table::Side, ALL.as_bytes(), &mut |key, _| {
+            .scan(Table::Side, KEY_PREFIX.as_bytes(), &mut |key, _| {
                 keys.push(String::from_utf8_lossy(key).into_owned());
                 ControlFlow::Continue(())
             })?;
-        keys.retain(|key| !retained.contains(key));
+        keys.retain(|key| !kept_rows.contains(key));
         for key in &keys {
             self.write(key, None);
         }
@@ -276,23 +276,23 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     pub(crate) fn get<V: DeserializeOwned>(
         &self,
-        kind: Kind<V>,
+        kind: RowKind<V>,
         key: &str,
     ) -> Result<Option<V>, Fault> {
-        let key = kind.row(key);
+        let key = kind.full_key(key);
         let bytes = self.overlay.read(Table::Side, key.as_bytes())?;
         bytes.map(|bytes| decode(&bytes)).transpose()
     }
 
     /// All rows of a kind.
-    pub(crate) fn all<V: DeserializeOwned>(&self, kind: Kind<V>) -> Result<Vec<V>, Fault> {
-        self.under(kind, "")
+    pub(crate) fn all<V: DeserializeOwned>(&self, kind: RowKind<V>) -> Result<Vec<V>, Fault> {
+        self.with_prefix(kind, "")
     }
 
     /// The rows of a kind whose keys begin with `prefix`.
-    pub(crate) fn under<V: DeserializeOwned>(
+    pub(crate) fn with_prefix<V: DeserializeOwned>(
         &self,
-        kind: Kind<V>,
+        kind: RowKind<V>,
         prefix: &str,
     ) -> Result<Vec<V>, Fault> {
         let mut values = Vec::new();
@@ -302,14 +302,14 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     pub(crate) fn visit<V: DeserializeOwned>(
         &self,
-        kind: Kind<V>,
+        kind: RowKind<V>,
         prefix: &str,
         mut visitor: impl FnMut(&str, V),
     ) -> Result<(), Fault> {
         let mut first_fault = None;
         self.overlay.scan(
             Table::Side,
-            kind.row(prefix).as_bytes(),
+            kind.full_key(prefix).as_bytes(),
             &mut |key, value| match decode(value) {
                 Ok(value) => {
                     let key = String::from_utf8_lossy(key);
@@ -325,14 +325,14 @@ impl<'a, T: Tables> Rows<'a, T> {
         first_fault.map_or(Ok(()), Err)
     }
 
-    pub(crate) fn put<V: Serialize>(&mut self, kind: Kind<V>, key: &str, value: &V) {
+    pub(crate) fn put<V: Serialize>(&mut self, kind: RowKind<V>, key: &str, value: &V) {
         // Serialising cannot fail: rows consist of numbers, texts and maps with texts as keys.
         let value = serde_json::to_vec(value).unwrap_or_default();
-        self.write(&kind.row(key), Some(value));
+        self.write(&kind.full_key(key), Some(value));
     }
 
-    pub(crate) fn remove<V>(&mut self, kind: Kind<V>, key: &str) {
-        self.write(&kind.row(key), None);
+    pub(crate) fn remove<V>(&mut self, kind: RowKind<V>, key: &str) {
+        self.write(&kind.full_key(key), None);
     }
 
     fn write(&mut self, key: &str, value: Option<Vec<u8>>) {

@@ -79,8 +79,8 @@ struct ClientData {
 impl SecurityKey {
     /// Checks a new credential. Returns the key and the challenge that the browser was given for it.
     pub fn added(added: &AddedKey) -> Option<(Self, Vec<u8>)> {
-        let client = b64::decode(&added.client_data)?;
-        let (site, challenge) = parse_client_data(&client, "webauthn.create")?;
+        let client_json = b64::decode(&added.client_data)?;
+        let (site, challenge) = parse_client_data(&client_json, "webauthn.create")?;
         check_user_verified(&b64::decode(&added.authenticator_data)?, &site)?;
         split_algorithm(&b64::decode(&added.key)?)?;
         let key = Self {
@@ -95,23 +95,23 @@ impl SecurityKey {
 
     /// Verifies a signature by this key. Returns the signed challenge if the key's owner was verified.
     pub fn signed(&self, touch: &Touch) -> Option<Vec<u8>> {
-        let client = b64::decode(&touch.client_data)?;
-        let (site, challenge) = parse_client_data(&client, "webauthn.get")?;
-        let mut signed = b64::decode(&touch.authenticator_data)?;
-        check_user_verified(&signed, &site)?;
-        signed.extend_from_slice(sha256(&client).as_bytes());
+        let client_json = b64::decode(&touch.client_data)?;
+        let (site, challenge) = parse_client_data(&client_json, "webauthn.get")?;
+        let mut signed_bytes = b64::decode(&touch.authenticator_data)?;
+        check_user_verified(&signed_bytes, &site)?;
+        signed_bytes.extend_from_slice(sha256(&client_json).as_bytes());
         let key = b64::decode(&self.key)?;
         let (key, algorithm) = split_algorithm(&key)?;
         let signature = b64::decode(&touch.signature)?;
-        let verified = UnparsedPublicKey::new(algorithm, key).verify(&signed, &signature);
-        let is_own = touch.id == self.id && site == self.site;
-        (is_own && verified.is_ok()).then_some(challenge)
+        let verification = UnparsedPublicKey::new(algorithm, key).verify(&signed_bytes, &signature);
+        let is_this_key = touch.id == self.id && site == self.site;
+        (is_this_key && verification.is_ok()).then_some(challenge)
     }
 }
 
 /// The site that the browser was on, and the challenge that it was given.
-fn parse_client_data(client: &[u8], kind: &str) -> Option<(String, Vec<u8>)> {
-    let data: ClientData = serde_json::from_slice(client).ok()?;
+fn parse_client_data(client_json: &[u8], kind: &str) -> Option<(String, Vec<u8>)> {
+    let data: ClientData = serde_json::from_slice(client_json).ok()?;
     let challenge = decode_base64url(&data.challenge)?;
     let (_, host) = data.origin.split_once("://")?;
     let site = host.rsplit_once(':').map_or(host, |(site, _)| site);

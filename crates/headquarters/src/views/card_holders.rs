@@ -5,7 +5,7 @@ use note::VerifierKey;
 use receipt::leaf::Role as KeyRole;
 use serde::{Deserialize, Serialize};
 
-use crate::people::staff::FIRST_WITHOUT_CARD;
+use crate::people::staff::FIRST_CARDLESS;
 use crate::state::person::{PersonNumber, Role};
 use crate::view::Headquarters;
 
@@ -34,7 +34,7 @@ pub struct CardHolder {
 impl<T: Tables> Headquarters<'_, T> {
     /// The card numbers in use.
     pub fn card_holders(&self) -> Result<CardHolders, Fault> {
-        let has_card = |number: &PersonNumber| number.0 < FIRST_WITHOUT_CARD;
+        let has_card = |number: &PersonNumber| number.0 < FIRST_CARDLESS;
         let people = self.people()?.into_iter();
         let holders: Vec<CardHolder> = people
             .filter(|person| has_card(&person.number))
@@ -50,10 +50,10 @@ impl<T: Tables> Headquarters<'_, T> {
             let keys = keys.iter().flat_map(|key| VerifierKey::parse_enrolled(key));
             numbers.extend(keys.filter_map(|key| PersonNumber::of_key(key.name())));
         }
-        let last = numbers.into_iter().filter(has_card).max();
+        let max_number = numbers.into_iter().filter(has_card).max();
         Ok(CardHolders {
             holders,
-            last_number: last.map_or(0, |number| number.0),
+            last_number: max_number.map_or(0, |number| number.0),
         })
     }
 }

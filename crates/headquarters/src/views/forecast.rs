@@ -11,7 +11,7 @@ use crate::state::counts::EndedItems;
 use crate::state::item::ItemContent;
 use crate::state::person::Role;
 use crate::state::rows::PEOPLE;
-use crate::view::{Headquarters, count, sum};
+use crate::view::{Headquarters, add_totals, to_u64};
 
 /// A shorter time without a report is chance, at any pace.
 const MIN_PAUSE: Duration = Duration::from_mins(2);
@@ -34,9 +34,9 @@ pub struct Pace {
 impl Pace {
     /// Whether the recent pace no longer holds: at that pace five reports would have come since the last one.
     fn has_stopped(&self) -> bool {
-        let came = u32::try_from(self.came).unwrap_or(u32::MAX);
+        let recent = u32::try_from(self.came).unwrap_or(u32::MAX);
         let quiet = self.quiet.filter(|quiet| *quiet >= MIN_PAUSE);
-        quiet.is_some_and(|quiet| quiet.saturating_mul(came) > self.within.saturating_mul(5))
+        quiet.is_some_and(|quiet| quiet.saturating_mul(recent) > self.within.saturating_mul(5))
     }
 }
 
@@ -68,9 +68,9 @@ impl<T: Tables> Headquarters<'_, T> {
             missing: pace.expected.saturating_sub(pace.reported),
             recent_reports: if pace.has_stopped() { 0 } else { pace.came },
             within: pace.within,
-            call: sum(chairs, others).length(),
+            call: add_totals(chairs, others).average_time(),
         };
-        let free_people = self.free_for_calls()?;
+        let free_people = self.idle_operators()?;
         let seconds = |people| outstanding.last_in(people).map(|left| left.as_secs());
         Ok(Forecast {
             reported: pace.reported,
@@ -83,28 +83,28 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     /// The number of operators who work on nothing, or the number of waiting calls if that is lower.
-    fn free_for_calls(&self) -> Result<u32, Fault> {
-        let present = self.rows.present()?;
+    fn idle_operators(&self) -> Result<u32, Fault> {
+        let present = self.rows.present_people()?;
         let items = self.rows.open_items()?;
         let waiting = items.iter().filter(|item| {
             let is_call = matches!(item.matter, ItemContent::Call { .. });
             is_call && !item.is_being_worked_on(&present) && item.not_before <= self.rows.now
         });
         let people = self.rows.all(PEOPLE)?;
-        let free = people.iter().filter(|person| {
+        let idle = people.iter().filter(|person| {
             person.role == Role::Operator
                 && present.contains(&person.number)
                 && !items.iter().any(|item| item.is_worked_on_by(person.number))
         });
-        let free = count(free.count()).min(count(waiting.count()));
-        Ok(u32::try_from(free).unwrap_or(u32::MAX))
+        let idle = to_u64(idle.count()).min(to_u64(waiting.count()));
+        Ok(u32::try_from(idle).unwrap_or(u32::MAX))
     }
 }
 
 impl EndedItems {
     /// The average time that people worked on one item, or the planned time if no item has ended.
-    pub(crate) fn length(self) -> Duration {
-        let each = self.held_ms.checked_div(u64::from(self.items));
-        each.map_or(call_order::PLANNED_CALL_LENGTH, Duration::from_millis)
+    pub(crate) fn average_time(self) -> Duration {
+        let average_ms = self.held_ms.checked_div(u64::from(self.items));
+        average_ms.map_or(call_order::PLANNED_CALL_LENGTH, Duration::from_millis)
     }
 }

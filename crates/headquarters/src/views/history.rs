@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::item_id::ItemId;
 use crate::queue::Queue;
 use crate::state::item::{Ending, Image, Item, ItemContent};
-use crate::state::rows::{ENDED, OPEN};
+use crate::state::rows::{ENDED_ITEMS, OPEN_ITEMS};
 use crate::view::Headquarters;
 
 /// An item of a precinct, without the figures that people have read in it.
@@ -32,8 +32,8 @@ pub struct ItemOfUnit {
 impl<T: Tables> Headquarters<'_, T> {
     /// All items of this precinct, the oldest first. Items of people who only listen to a call are left out.
     pub fn history_of(&self, unit: &str) -> Result<Vec<ItemOfUnit>, Fault> {
-        let (open, ended) = (self.rows.all(OPEN)?, self.rows.all(ENDED)?);
-        let items = open.into_iter().chain(ended);
+        let (open_items, ended) = (self.rows.all(OPEN_ITEMS)?, self.rows.all(ENDED_ITEMS)?);
+        let items = open_items.into_iter().chain(ended);
         let items = items.filter(|item| {
             item.unit.as_deref() == Some(unit) && !matches!(item.matter, ItemContent::Listen { .. })
         });

@@ -146,8 +146,8 @@ impl<T: Tables> Headquarters<'_, T> {
         };
         let sheet = call.as_ref().unwrap_or(&item);
         let has_read = sheet.reading_of(person).is_some();
-        let signed = sheet.readings.last().filter(|last| last.note.is_some());
-        let remarks = item.remarks.iter().map(|remark| self.remark(remark));
+        let last_signed = sheet.readings.last().filter(|last| last.note.is_some());
+        let remarks = item.remarks.iter().map(|remark| self.remark_view(remark));
         let remarks = remarks.collect::<Result<_, _>>()?;
         let listener = self.rows.listener_of(item.id)?.and_then(|item| item.holder);
         let listener = self.rows.name_of(listener.map(|holder| holder.person))?;
@@ -157,7 +157,7 @@ impl<T: Tables> Headquarters<'_, T> {
         };
         let mut matter = item.matter.clone();
         self.rows.apply_saved_display(matter.images_mut())?;
-        let sheets = item.sheets.iter().map(|id| self.sheet(*id));
+        let sheets = item.sheets.iter().map(|id| self.sheet_view(*id));
         let sheets = sheets.collect::<Result<_, _>>()?;
         let chair = item.unit_id().map(|unit| self.rows.chair_view(&unit));
         Ok(ItemView {
@@ -165,11 +165,11 @@ impl<T: Tables> Headquarters<'_, T> {
             queue: item.queue(),
             came: item.came,
             unit: item.unit.clone(),
-            typed: typed_for(&item, person),
+            typed: visible_cells(&item, person),
             listener,
             read: has_read,
-            last_signed_by: signed.map(|reading| reading.by),
-            corrects: signed.and_then(|reading| corrected_by(reading.note.as_deref()?)),
+            last_signed_by: last_signed.map(|reading| reading.by),
+            corrects: last_signed.and_then(|reading| superseded_hash(reading.note.as_deref()?)),
             read_by_others: sheet.readings.len().saturating_sub(usize::from(has_read)),
             differs_in: differences
                 .iter()
@@ -181,7 +181,7 @@ impl<T: Tables> Headquarters<'_, T> {
             answers: item.answers.clone(),
             to_sign: sheet.to_sign(person).map(ToOwned::to_owned),
             remarks,
-            word: item.word().map(ToOwned::to_owned),
+            word: item.call_word().map(ToOwned::to_owned),
             chair: chair.transpose()?,
             asked: item.asked,
             matter,
@@ -189,7 +189,7 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     /// Another sheet in the same picture.
-    fn sheet(&self, id: ItemId) -> Result<SheetView, Fault> {
+    fn sheet_view(&self, id: ItemId) -> Result<SheetView, Fault> {
         let sheet = self.rows.any_item(id)?;
         Ok(SheetView {
             id,
@@ -198,7 +198,7 @@ impl<T: Tables> Headquarters<'_, T> {
         })
     }
 
-    fn question(&self, question: &Question) -> Result<QuestionView, Fault> {
+    fn question_view(&self, question: &Question) -> Result<QuestionView, Fault> {
         let subject = self.rows.any_item(question.about)?;
         let mut images =
             subject.map_or_else(Vec::new, |mut item| item.matter.images_mut().to_vec());
@@ -217,7 +217,7 @@ impl<T: Tables> Headquarters<'_, T> {
             return Ok(Vec::new());
         };
         let by = self.rows.name_of(Some(other.by))?.unwrap_or_default();
-        let names = own.differs_from(other).into_iter();
+        let names = own.differing_names(other).into_iter();
         Ok(names
             .map(|name| Difference {
                 own: own.figures.get(&name).cloned(),
@@ -229,13 +229,13 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     /// A remark with its author's name.
-    pub(crate) fn remark(&self, remark: &Remark) -> Result<RemarkView, Fault> {
+    pub(crate) fn remark_view(&self, remark: &Remark) -> Result<RemarkView, Fault> {
         Ok(RemarkView {
             by: self.rows.name_of(remark.by)?.unwrap_or_default(),
             text: remark.text.clone(),
             at: remark.at,
             question: match &remark.asks {
-                Some(asks) => Some(self.question(asks)?),
+                Some(asks) => Some(self.question_view(asks)?),
                 None => None,
             },
         })
@@ -243,7 +243,7 @@ impl<T: Tables> Headquarters<'_, T> {
 }
 
 /// The value of [`ItemView::corrects`] for a signed note; `None` if it is no report.
-fn corrected_by(note: &str) -> Option<String> {
+fn superseded_hash(note: &str) -> Option<String> {
     let Ok((Leaf::Submission(report), _)) = Leaf::parse_entry(note.as_bytes()) else {
         return None;
     };
@@ -254,17 +254,17 @@ fn corrected_by(note: &str) -> Option<String> {
 /// What was typed for an item, as far as this person may see it. The next person continues a call where it stopped, but
 /// nobody sees a sheet that another person has finished, because both must enter it independently. The chair's answers
 /// are filled in.
-fn typed_for(item: &Item, person: PersonNumber) -> Option<TypedCells> {
+fn visible_cells(item: &Item, person: PersonNumber) -> Option<TypedCells> {
     let is_call = matches!(item.matter, ItemContent::Call { .. });
     let own = item.reading_of(person);
     let typed = item.typed.clone().filter(|typed| {
         typed.by == person || is_call && own.is_none() && item.reading_of(typed.by).is_none()
     });
     let by = typed.as_ref().map_or(person, |typed| typed.by);
-    let read = || own.map(|own| own.figures.clone());
+    let read_figures = || own.map(|own| own.figures.clone());
     let mut cells = typed
         .map(|typed| typed.cells)
-        .or_else(read)
+        .or_else(read_figures)
         .unwrap_or_default();
     for (name, answer) in &item.answers {
         let cell = cells.entry(name.clone()).or_default();

@@ -78,7 +78,7 @@ pub enum WaitReason {
 impl<T: Tables> Headquarters<'_, T> {
     /// All open items, the oldest first.
     pub fn open_items(&self) -> Result<Vec<OpenItem>, Fault> {
-        let present = self.rows.present()?;
+        let present = self.rows.present_people()?;
         let items = self.rows.open_items()?.into_iter();
         let items = items.map(|mut item| {
             // The items of people who have left are waiting again.
@@ -90,8 +90,8 @@ impl<T: Tables> Headquarters<'_, T> {
 
     /// The item that a supervisor has assigned to this person, who has not taken it yet.
     pub fn given_to(&self, person: PersonNumber) -> Result<Option<OpenItem>, Fault> {
-        let given = self.rows.given_to(person)?;
-        given.map(|item| self.summarize(item)).transpose()
+        let reserved_item = self.rows.given_to(person)?;
+        reserved_item.map(|item| self.summarize(item)).transpose()
     }
 
     fn summarize(&self, item: Item) -> Result<OpenItem, Fault> {
@@ -114,8 +114,8 @@ impl<T: Tables> Headquarters<'_, T> {
             }
             ItemContent::Review { .. } => (ItemKind::Review, String::new()),
         };
-        let question = item.waits_for.map(|call| self.rows.open_item(call));
-        let question = question.transpose()?;
+        let question_call = item.waits_for.map(|call| self.rows.open_item(call));
+        let question_call = question_call.transpose()?;
         Ok(OpenItem {
             id: item.id,
             queue: item.queue(),
@@ -124,11 +124,13 @@ impl<T: Tables> Headquarters<'_, T> {
             name,
             from,
             awaits: self.wait_reason(&item),
-            waits_for_chair: question.flatten().is_some(),
+            waits_for_chair: question_call.flatten().is_some(),
             holder: item.holder.map(|holder| holder.person),
             given_to: item.reserved_for(self.rows.now),
             read_by: item.readings.iter().map(|reading| reading.by).collect(),
-            handed_over: handed_over.map(|remark| self.remark(remark)).transpose()?,
+            handed_over: handed_over
+                .map(|remark| self.remark_view(remark))
+                .transpose()?,
             unit: item.unit,
         })
     }

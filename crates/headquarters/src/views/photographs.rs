@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::state::item::ItemContent;
 use crate::state::person::PersonNumber;
-use crate::state::rows::{ENDED, OPEN};
+use crate::state::rows::{ENDED_ITEMS, OPEN_ITEMS};
 use crate::view::Headquarters;
 
 /// A photograph as a record of the election. It has the numbers of cards, and no names.
@@ -33,9 +33,9 @@ impl<T: Tables> Headquarters<'_, T> {
         let mut photographs = Vec::new();
         for item in self
             .rows
-            .all(ENDED)?
+            .all(ENDED_ITEMS)?
             .into_iter()
-            .chain(self.rows.all(OPEN)?)
+            .chain(self.rows.all(OPEN_ITEMS)?)
         {
             let ItemContent::Photo { images, .. } = &item.matter else {
                 continue;
@@ -50,8 +50,8 @@ impl<T: Tables> Headquarters<'_, T> {
                 readers: readers.clone().collect(),
             }));
         }
-        let in_items: BTreeSet<String> = photographs.iter().map(|it| it.hash.clone()).collect();
-        for image in stored.iter().filter(|it| !in_items.contains(&it.hash)) {
+        let item_hashes: BTreeSet<String> = photographs.iter().map(|it| it.hash.clone()).collect();
+        for image in stored.iter().filter(|it| !item_hashes.contains(&it.hash)) {
             let unit = image
                 .from
                 .as_deref()

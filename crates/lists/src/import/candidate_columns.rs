@@ -9,7 +9,7 @@ use super::column_kind::header_words;
 const FILLER_WORDS: &str = "name names candidate candidates cand can of the s";
 
 /// The parts of a name in their order, by the other words of their headings.
-const PARTS: [&str; 4] = [
+const NAME_PARTS: [&str; 4] = [
     "first firstname given fname forename",
     "middle middlename mname mi",
     "last lastname surname family lname apellido apellidos",
@@ -23,34 +23,37 @@ pub struct CandidateColumns(pub(super) Vec<usize>);
 impl CandidateColumns {
     /// Whether a heading is that of a whole name or of a part.
     pub fn is_heading(cell: &str) -> bool {
-        is_ballot_name(cell) || is_whole_name(cell) || PARTS.iter().any(|part| is_part(cell, part))
+        is_ballot_name(cell)
+            || is_whole_name(cell)
+            || NAME_PARTS.iter().any(|part| is_name_part(cell, part))
     }
 
     /// The columns of a table. `exact` is a column such as `Candidate`, and `vague` one such as `Name`.
     pub fn find(table: &Table, exact: Option<usize>, vague: Option<usize>) -> Option<Self> {
         let has_values = |index: &usize| table.rows().any(|row| !row.cell(*index).is_empty());
         let find_column = |fits: &dyn Fn(&str) -> bool| {
-            let all = table.header().iter().enumerate();
-            all.filter(|(_, cell)| fits(cell))
+            let headings = table.header().iter().enumerate();
+            headings
+                .filter(|(_, cell)| fits(cell))
                 .map(|(index, _)| index)
                 .find(has_values)
         };
-        let whole = exact
+        let whole_name = exact
             .or_else(|| find_column(&is_ballot_name))
             .or_else(|| find_column(&is_whole_name));
-        let parts = |fits: fn(&str, &str) -> bool| match PARTS
+        let parts = |fits: fn(&str, &str) -> bool| match NAME_PARTS
             .map(|part| find_column(&|cell| fits(cell, part)))
         {
             parts @ [Some(_), _, Some(_), _] => Some(parts.into_iter().flatten().collect()),
             _ => None,
         };
         // `pol_first_name` is a candidate's only if no other column is: `Treasurer first name` has the same form.
-        let has_prefix = |cell: &str, part: &str| matches!(&distinctive_words(cell)[..], [_, last] if part.split(' ').any(|it| it == last));
+        let is_prefixed_part = |cell: &str, part: &str| matches!(&distinctive_words(cell)[..], [_, last] if part.split(' ').any(|it| it == last));
         let single_column = |index: Option<usize>| Some(vec![index?]);
-        single_column(whole)
-            .or_else(|| parts(is_part))
+        single_column(whole_name)
+            .or_else(|| parts(is_name_part))
             .or_else(|| single_column(vague))
-            .or_else(|| parts(has_prefix))
+            .or_else(|| parts(is_prefixed_part))
             .map(Self)
     }
 
@@ -71,21 +74,21 @@ fn distinctive_words(cell: &str) -> Vec<String> {
     words
 }
 
-fn is_part(cell: &str, part: &str) -> bool {
+fn is_name_part(cell: &str, part: &str) -> bool {
     matches!(&distinctive_words(cell)[..], words @ [_] if has_any(words, part))
 }
 
 /// `Name on ballot`, `Ballot Name`, or `Candidate's name as it will appear on the ballot`.
 fn is_ballot_name(cell: &str) -> bool {
     let words = header_words(cell);
-    let is_named =
+    let is_ballot_heading =
         has_any(&words, "ballot") && has_any(&words, "name") || has_any(&words, "ballotname");
-    let is_of_other = has_any(&words, "office contest race party mate style")
-        || PARTS.iter().any(|it| has_any(&words, it));
-    is_named && !is_of_other
+    let is_other_topic = has_any(&words, "office contest race party mate style")
+        || NAME_PARTS.iter().any(|it| has_any(&words, it));
+    is_ballot_heading && !is_other_topic
 }
 
 fn is_whole_name(cell: &str) -> bool {
-    is_part(cell, "full fullname display")
+    is_name_part(cell, "full fullname display")
         || distinctive_words(cell).is_empty() && has_any(&header_words(cell), "candidate cand")
 }

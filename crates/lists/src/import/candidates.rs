@@ -46,15 +46,12 @@ pub fn groups(names: &[String]) -> Result<Vec<Group>, String> {
     for (index, name) in names.iter().enumerate() {
         let is_unique =
             |all: &&Vec<String>| all.iter().filter(|it| Some(*it) == all.get(index)).count() == 1;
-        let candidate_id = ids
+        let name_id = ids
             .iter()
             .find(is_unique)
             .or_else(|| ids.last())
             .and_then(|all| all.get(index));
-        let id = match (
-            answers.as_ref().and_then(|all| all.get(index)),
-            candidate_id,
-        ) {
+        let id = match (answers.as_ref().and_then(|all| all.get(index)), name_id) {
             (Some(answer), _) => (*answer).to_owned(),
             (None, Some(id)) if !id.is_empty() || words(name).is_empty() => id.clone(),
             (None, _) => format!("name-{:02}", index.saturating_add(1)),
@@ -82,7 +79,7 @@ pub(super) fn is_blank_ballots(name: &str) -> bool {
     words.retain(|word| {
         !["vote", "votes", "ballot", "ballots", "or", "and"].contains(&word.as_str())
     });
-    let kinds = [
+    let blank_words = [
         "over",
         "under",
         "overvote",
@@ -98,17 +95,17 @@ pub(super) fn is_blank_ballots(name: &str) -> bool {
     ];
     let is_rejected = |word: &String| word == "rejected" && name.to_lowercase().contains("ballot");
     // `Over` and `Under` alone may be answers.
-    let is_bare = matches!(name.to_lowercase().as_str(), "over" | "under");
+    let is_answer_word = matches!(name.to_lowercase().as_str(), "over" | "under");
     !words.is_empty()
-        && !is_bare
+        && !is_answer_word
         && words
             .iter()
-            .all(|it| kinds.contains(&it.as_str()) || is_rejected(it))
+            .all(|it| blank_words.contains(&it.as_str()) || is_rejected(it))
 }
 
 /// Whether a line counts blank ballots, or is a sum.
 pub fn is_no_candidate(name: &str) -> bool {
-    let sums = [
+    let sum_labels = [
         "total",
         "totals",
         "totalvotes",
@@ -116,7 +113,7 @@ pub fn is_no_candidate(name: &str) -> bool {
         "ballotscast",
         "registeredvoters",
     ];
-    is_blank_ballots(name) || sums.contains(&words(name).concat().as_str())
+    is_blank_ballots(name) || sum_labels.contains(&words(name).concat().as_str())
 }
 
 /// Whether a cell names somebody or something that can be elected.
@@ -129,9 +126,11 @@ pub(super) fn is_person_name(name: &str) -> bool {
 
 /// `yes`, `no` or `abstain` for a name that begins or ends with such a word: `Approved`, `Bonds No`.
 fn answer_id(name: &str) -> Option<&'static str> {
-    let all = words(name);
-    let mut ends = [all.first(), all.last()].into_iter().flatten();
-    ends.find_map(|word| match word.as_str() {
+    let name_words = words(name);
+    let mut end_words = [name_words.first(), name_words.last()]
+        .into_iter()
+        .flatten();
+    end_words.find_map(|word| match word.as_str() {
         "yes" | "si" | "for" | "aye" | "ayes" | "yea" | "favor" | "favour" | "approve"
         | "approved" | "accept" | "accepted" | "adopt" | "adopted" | "support" => Some("yes"),
         "no" | "against" | "nay" | "nays" | "noes" | "contra" | "reject" | "rejected"
@@ -147,8 +146,9 @@ fn answer_ids(names: &[String]) -> Option<Vec<&'static str>> {
         .iter()
         .map(|name| answer_id(name))
         .collect::<Option<_>>()?;
-    let kinds: BTreeSet<_> = ids.iter().copied().collect();
-    (kinds.len() == ids.len() && kinds.contains("yes") && kinds.contains("no")).then_some(ids)
+    let distinct_ids: BTreeSet<_> = ids.iter().copied().collect();
+    (distinct_ids.len() == ids.len() && distinct_ids.contains("yes") && distinct_ids.contains("no"))
+        .then_some(ids)
 }
 
 /// Whether a name stands for the votes for all names that are not on the ballot.
@@ -179,9 +179,9 @@ pub fn is_question(names: &[String]) -> bool {
 }
 
 /// Shortens the ids so that they fit behind the contest's id. If two would be equal, all get numbers in front.
-pub(super) fn fit_into(contest: ContestId, groups: &mut [Group]) -> Result<(), String> {
-    let short = groups.iter().map(|group| fitted(contest, &group.id));
-    if short.collect::<BTreeSet<_>>().len() < groups.len() {
+pub(super) fn shorten_ids(contest: ContestId, groups: &mut [Group]) -> Result<(), String> {
+    let short_ids = groups.iter().map(|group| fitted(contest, &group.id));
+    if short_ids.collect::<BTreeSet<_>>().len() < groups.len() {
         number_groups(groups)?;
     }
     for group in groups {
@@ -214,30 +214,31 @@ fn number_groups(groups: &mut [Group]) -> Result<(), String> {
     Ok(())
 }
 
-/// The id of a candidate who is added to `others`: the last name, or the whole name if that id is taken.
-pub fn added_id(name: &str, others: &[Group]) -> Option<GroupId> {
-    let in_order = |text: String| continue_order(GroupId::parse(&text).ok()?, others);
-    let last = Some(last_name(name)).filter(|id| !id.is_empty() || words(name).is_empty());
-    let last = last.unwrap_or_else(|| format!("name-{:02}", others.len().saturating_add(1)));
-    let (id, whole) = (in_order(last)?, in_order(latin_id(name)));
+/// The id of a candidate who is added to `existing`: the last name, or the whole name if that id is taken.
+pub fn added_id(name: &str, existing: &[Group]) -> Option<GroupId> {
+    let ordered_id = |text: String| continue_order(GroupId::parse(&text).ok()?, existing);
+    let base_id = Some(last_name(name)).filter(|id| !id.is_empty() || words(name).is_empty());
+    let base_id =
+        base_id.unwrap_or_else(|| format!("name-{:02}", existing.len().saturating_add(1)));
+    let (id, full_id) = (ordered_id(base_id)?, ordered_id(latin_id(name)));
     // Pages know the row of write-ins by its id.
-    if others.iter().any(|other| other.id == id)
-        || whole.as_ref().is_some_and(GroupId::is_write_ins)
+    if existing.iter().any(|other| other.id == id)
+        || full_id.as_ref().is_some_and(GroupId::is_write_ins)
     {
-        return whole;
+        return full_id;
     }
     Some(id)
 }
 
 /// Makes an id continue the numbers of [`keep_order`], and come before the write-ins.
-fn continue_order(id: GroupId, others: &[Group]) -> Option<GroupId> {
+fn continue_order(id: GroupId, existing: &[Group]) -> Option<GroupId> {
     if !is_person(&id) {
         return Some(id);
     }
     let number = |group: &Group| group.id.as_str().split_once('-')?.0.parse::<u8>().ok();
-    let is_after_write_ins = others.iter().any(|it| it.id.is_write_ins() && it.id < id);
-    match others.iter().filter_map(number).max() {
-        Some(last) => with_prefix(&format!("{:02}", last.saturating_add(1)), &id).ok(),
+    let is_after_write_ins = existing.iter().any(|it| it.id.is_write_ins() && it.id < id);
+    match existing.iter().filter_map(number).max() {
+        Some(max_number) => with_prefix(&format!("{:02}", max_number.saturating_add(1)), &id).ok(),
         None if is_after_write_ins => with_prefix("w", &id).ok(),
         None => Some(id),
     }
@@ -254,9 +255,9 @@ fn with_prefix(prefix: &str, id: &GroupId) -> Result<GroupId, String> {
 
 /// A name without remarks such as `(I)`, and without a running mate behind a slash.
 fn without_remarks(name: &str) -> String {
-    let outside: Vec<&str> = name.split(['(', ')', '[', ']']).step_by(2).collect();
-    let outside = outside.join(" ");
-    let first = outside
+    let unbracketed: Vec<&str> = name.split(['(', ')', '[', ']']).step_by(2).collect();
+    let unbracketed = unbracketed.join(" ");
+    let first = unbracketed
         .split('/')
         .next()
         .filter(|first| !words(first).is_empty());
@@ -379,8 +380,8 @@ mod tests {
                 id: GroupId::parse(id).unwrap(),
                 name: id.to_owned(),
             };
-            let others: Vec<_> = ids.split(' ').map(group).collect();
-            assert_eq!(added_id(name, &others).unwrap().as_str(), expected);
+            let existing: Vec<_> = ids.split(' ').map(group).collect();
+            assert_eq!(added_id(name, &existing).unwrap().as_str(), expected);
         }
     }
 }

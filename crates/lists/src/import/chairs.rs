@@ -67,24 +67,24 @@ pub fn read_chairs(
     clock: &Clock,
 ) -> Result<ChairReading, Vec<Problem>> {
     let unit_index = UnitIndex::new(roster);
-    let other_phones = columns.unused_like(ColumnKind::Phone, table.header());
+    let other_phones = columns.unused_of_kind(ColumnKind::Phone, table.header());
     let (mut chairs, mut problems) = (BTreeMap::new(), Vec::new());
     let mut reading = ChairReading::default();
     let reader = PrecinctReader::new(table, columns);
     let outline = outline(table, columns);
     let precincts: Vec<Precinct> = outline.iter().map(|it| reader.read_outlined(it)).collect();
-    let sums = sums::split(&precincts).0;
+    let sums = sums::separate(&precincts).0;
     let sums: BTreeSet<u64> = sums.iter().map(|sum| sum.line).collect();
-    for (outlined, precinct) in outline.iter().zip(&precincts) {
-        let (row, line) = (outlined.row, outlined.row.line());
+    for (outline_row, precinct) in outline.iter().zip(&precincts) {
+        let (row, line) = (outline_row.row, outline_row.row.line());
         let unit = unit_index
             .find(precinct)
-            .map_err(|why| reader.damage(row).unwrap_or(why));
-        if unit.is_err() && outlined.is_left_out() {
+            .map_err(|why| reader.find_damage(row).unwrap_or(why));
+        if unit.is_err() && outline_row.is_left_out() {
             reading.left_out.push(line);
             continue;
         }
-        let people = people(row, columns, &other_phones, clock);
+        let people = read_contacts(row, columns, &other_phones, clock);
         let has_person = [ColumnKind::Chair, ColumnKind::Surname]
             .iter()
             .any(|kind| !columns.cell(row, *kind).is_empty());
@@ -117,21 +117,21 @@ pub fn read_chairs(
 }
 
 /// Whom a row names, and when the caucus ends. A cell without a digit, such as `TBD`, has no number.
-fn people(
+fn read_contacts(
     row: Row<'_>,
     columns: &Columns,
     other_phones: &[usize],
     clock: &Clock,
 ) -> Result<(Vec<ChairContact>, Option<u64>), String> {
-    let text = |kind| columns.cell(row, kind).trim();
-    let [first, last] =
+    let cell_text = |kind| columns.cell(row, kind).trim();
+    let [first_name, last_name] =
         [ColumnKind::Chair, ColumnKind::Surname].map(|kind| columns.text(row, kind));
-    let name = if first.ends_with(&format!(" {last}")) {
-        first
+    let name = if first_name.ends_with(&format!(" {last_name}")) {
+        first_name
     } else {
-        format!("{first} {last}").trim().to_owned()
+        format!("{first_name} {last_name}").trim().to_owned()
     };
-    let cell = text(ColumnKind::Phone);
+    let cell = cell_text(ColumnKind::Phone);
     let numbers = if cell.contains(char::is_numeric) {
         phone::numbers(cell)?
     } else {
@@ -145,7 +145,7 @@ fn people(
         phone,
     };
     let contacts = numbers.into_iter().map(contact).collect();
-    let row_end = text(ColumnKind::Ends);
+    let row_end = cell_text(ColumnKind::Ends);
     let ends = if row_end.is_empty() {
         clock.ends.as_deref()
     } else {
@@ -160,21 +160,21 @@ impl Clock {
     fn read(&self, text: &str) -> Result<u64, String> {
         let format_error =
             || format!("`{text}` is not a time; write it as 20:10, 8:10 PM or 2028-01-31 20:10");
-        let plain = text.to_lowercase().replace(['.', '\u{a0}', '\u{202f}'], "");
-        let plain = plain.replace(" am", "am").replace(" pm", "pm");
+        let normalized = text.to_lowercase().replace(['.', '\u{a0}', '\u{202f}'], "");
+        let normalized = normalized.replace(" am", "am").replace(" pm", "pm");
         let parse_time = |text: &str| {
-            let forms = ["%H:%M", "%H:%M:%S", "%I:%M%p", "%I%p", "%I:%M:%S%p"];
-            let mut read = forms.iter().map(|form| Time::strptime(form, text));
-            read.find_map(Result::ok)
+            let formats = ["%H:%M", "%H:%M:%S", "%I:%M%p", "%I%p", "%I:%M:%S%p"];
+            let mut attempts = formats.iter().map(|pattern| Time::strptime(pattern, text));
+            attempts.find_map(Result::ok)
         };
-        let moment = if let Some((day, time)) = plain.trim().split_once([' ', 't']) {
-            let forms = ["%Y-%m-%d", "%m/%d/%Y"];
-            let mut read = forms.iter().map(|form| Date::strptime(form, day));
-            let day = read.find_map(Result::ok).ok_or_else(format_error)?;
+        let moment = if let Some((day, time)) = normalized.trim().split_once([' ', 't']) {
+            let formats = ["%Y-%m-%d", "%m/%d/%Y"];
+            let mut attempts = formats.iter().map(|pattern| Date::strptime(pattern, day));
+            let day = attempts.find_map(Result::ok).ok_or_else(format_error)?;
             self.timestamp(day.to_datetime(parse_time(time).ok_or_else(format_error)?))
         } else {
-            let time = parse_time(plain.trim()).ok_or_else(format_error)?;
-            self.resolve_time(time, is_ambiguous(plain.trim(), time))
+            let time = parse_time(normalized.trim()).ok_or_else(format_error)?;
+            self.resolve_time(time, is_ambiguous(normalized.trim(), time))
                 .ok_or_else(|| {
                     format!("`{text}` may be morning or evening; write it as 8:00 PM or 20:00")
                 })
@@ -201,9 +201,9 @@ impl Clock {
         if !is_ambiguous {
             return after_opening(time);
         }
-        let both = [time, time.wrapping_add(12.hours())].into_iter();
-        let mut both = both.filter_map(after_opening);
-        both.find(|moment| *moment <= self.closes)
+        let am_and_pm = [time, time.wrapping_add(12.hours())].into_iter();
+        let mut am_and_pm = am_and_pm.filter_map(after_opening);
+        am_and_pm.find(|moment| *moment <= self.closes)
     }
 
     /// A moment for people, with its zone.

@@ -7,10 +7,10 @@ const EXTRA_WORDS_PENALTY: usize = 200;
 
 /// What some states call a precinct, and a county. These names count only where the usual ones do not identify the
 /// precincts, because other states use the same words for other things.
-const LOCAL_PRECINCTS: &str = "election district, election district name, election dist, ed, ad ed, ed ad, voting district, \
+const REGIONAL_PRECINCT_NAMES: &str = "election district, election district name, election dist, ed, ad ed, ed ad, voting district, \
     voting district name, vtd, vtd name, polling district, reporting unit, reporting unit name, division, ward division, \
     beat, box, voting box, vote center, caucus, caucus name, caucus location";
-const LOCAL_COUNTIES: &str = "co, cty, cnty, co name, cty name, cnty name, co code, cty code, cnty code, co no, co num, \
+const REGIONAL_COUNTY_NAMES: &str = "co, cty, cnty, co name, cty name, cnty name, co code, cty code, cnty code, co no, co num, \
     countyfp, county code, county id, fips, census area, independent city, island, boro";
 
 /// What a column of the list contains about a precinct.
@@ -141,14 +141,14 @@ impl ColumnKind {
     }
 
     /// Whether a header is what some states call such a column.
-    pub(super) fn is_local_name(self, header: &[String]) -> bool {
-        let all = [
-            (Self::Name, LOCAL_PRECINCTS),
-            (Self::County, LOCAL_COUNTIES),
+    pub(super) fn is_regional_name(self, header: &[String]) -> bool {
+        let name_lists = [
+            (Self::Name, REGIONAL_PRECINCT_NAMES),
+            (Self::County, REGIONAL_COUNTY_NAMES),
         ];
-        let of_kind = all.into_iter().filter(|(kind, _)| *kind == self);
+        let kind_lists = name_lists.into_iter().filter(|(kind, _)| *kind == self);
         let letters = header.concat();
-        of_kind
+        kind_lists
             .flat_map(|(_, names)| names.split(", "))
             .any(|name| name.replace(' ', "") == letters)
     }

@@ -22,7 +22,7 @@ pub struct Choice {
 pub struct Columns(BTreeMap<ColumnKind, Vec<usize>>);
 
 /// A cell with more words is a sentence, not the name of a column.
-const LONGEST_HEADER: usize = 6;
+const MAX_HEADER_WORDS: usize = 6;
 
 impl Choice {
     /// Parses `voters=Active Voters`, or `voters=` if no column has it.
@@ -39,54 +39,56 @@ impl Choice {
     /// The same for a list with columns of these kinds.
     pub fn among(kinds: &[ColumnKind], text: &str) -> Result<Self, String> {
         let (word, header) = text.split_once('=').unwrap_or((text, ""));
-        let known: Vec<String> = kinds.iter().map(ToString::to_string).collect();
-        let known = known.join(", ");
+        let kind_names: Vec<String> = kinds.iter().map(ToString::to_string).collect();
+        let kind_names = kind_names.join(", ");
         let kind = kinds
             .iter()
             .copied()
             .find(|kind| kind.to_string() == word.trim())
             .filter(|_| text.contains('='))
-            .ok_or_else(|| format!("write WHAT=HEADER, with one of {known} for WHAT"))?;
+            .ok_or_else(|| format!("write WHAT=HEADER, with one of {kind_names} for WHAT"))?;
         let header = Some(header.trim().to_owned()).filter(|header| !header.is_empty());
         Ok(Self { kind, header })
     }
 
     /// For the joined sheets of a workbook: their names as the counties, unless a column or a choice has the counties.
     /// A town gives way to the sheets.
-    pub fn sheets_as_counties(table: &Table, chosen: &[Self]) -> Option<Self> {
+    pub fn sheets_as_counties(table: &Table, overrides: &[Self]) -> Option<Self> {
         let kind = ColumnKind::County;
         let header = Some(Columns::label(table, sheet_column(table)?));
         let is_county = |column: &Profile<'_>| {
             column.fit(kind).is_some() && !column.mentions("city town ciudad")
         };
-        let has_county = chosen.iter().any(|choice| choice.kind == kind)
+        let has_county = overrides.iter().any(|choice| choice.kind == kind)
             || Profile::all(table).iter().any(is_county);
         (!has_county).then_some(Self { kind, header })
     }
 
     /// The indexes of its columns. A name, an id or a county may be in several: `Ward+Precinct`.
     fn indexes(&self, table: &Table) -> Result<Vec<usize>, String> {
-        let Some(chosen) = &self.header else {
+        let Some(chosen_name) = &self.header else {
             return Ok(Vec::new());
         };
         let find_column = |name: &str| {
             let header = table.header();
             let exact = header.iter().position(|cell| cell == name.trim());
             exact
-                .or_else(|| header.iter().position(|cell| is_same(cell, name)))
-                .or_else(|| (0..header.len()).find(|index| is_same(&letter_label(*index), name)))
+                .or_else(|| header.iter().position(|cell| is_same_heading(cell, name)))
+                .or_else(|| {
+                    (0..header.len()).find(|index| is_same_heading(&letter_label(*index), name))
+                })
                 .ok_or_else(|| format!("no column is called `{name}`"))
         };
-        match find_column(chosen) {
+        match find_column(chosen_name) {
             Err(_)
                 if matches!(
                     self.kind,
                     ColumnKind::Name | ColumnKind::Id | ColumnKind::County | ColumnKind::Contests
                 ) =>
             {
-                chosen.split('+').map(find_column).collect()
+                chosen_name.split('+').map(find_column).collect()
             }
-            whole => whole.map(|index| vec![index]),
+            single => single.map(|index| vec![index]),
         }
     }
 
@@ -95,18 +97,18 @@ impl Choice {
             .header
             .iter()
             .flat_map(|header| header.split('+').chain([header.as_str()]));
-        names.any(|name| is_same(name, cell))
+        names.any(|name| is_same_heading(name, cell))
     }
 }
 
 /// The index of the column with each row's sheet, which a table has if it joins the sheets of a workbook.
 pub(super) fn sheet_column(table: &Table) -> Option<usize> {
     let index = table.header().iter().rposition(|name| name == "Sheet")?;
-    let is_full = table.rows().all(|row| !row.cell(index).is_empty());
-    is_full.then_some(index)
+    let is_filled = table.rows().all(|row| !row.cell(index).is_empty());
+    is_filled.then_some(index)
 }
 
-fn is_same(one: &str, other: &str) -> bool {
+fn is_same_heading(one: &str, other: &str) -> bool {
     let one_words = words(one);
     one == other || !one_words.is_empty() && one_words == words(other)
 }
@@ -122,14 +124,15 @@ fn letter_label(index: usize) -> String {
 
 impl Columns {
     /// How much a cell looks like the name of a column of one of these kinds.
-    pub fn likeness(kinds: &[ColumnKind], cell: &str, chosen: &[Choice]) -> Option<Likeness> {
+    pub fn likeness(kinds: &[ColumnKind], cell: &str, overrides: &[Choice]) -> Option<Likeness> {
         let header = header_words(cell);
         let has_likeness = |likeness| {
             kinds
                 .iter()
                 .any(|kind| kind.likeness(&header) == Some(likeness))
         };
-        if chosen.iter().any(|choice| choice.matches_heading(cell)) || has_likeness(Likeness::Exact)
+        if overrides.iter().any(|choice| choice.matches_heading(cell))
+            || has_likeness(Likeness::Exact)
         {
             return Some(Likeness::Exact);
         }
@@ -137,9 +140,9 @@ impl Columns {
         let is_numbered = header
             .iter()
             .any(|word| word.len() < 4 && word.parse::<u16>().is_ok());
-        let is_local = kinds.iter().any(|kind| kind.is_local_name(&header));
-        (is_local
-            || header.len() <= LONGEST_HEADER && !is_numbered && has_likeness(Likeness::Partial))
+        let is_regional = kinds.iter().any(|kind| kind.is_regional_name(&header));
+        (is_regional
+            || header.len() <= MAX_HEADER_WORDS && !is_numbered && has_likeness(Likeness::Partial))
         .then_some(Likeness::Partial)
     }
 
@@ -156,8 +159,8 @@ impl Columns {
             .unwrap_or_else(|| letter_label(index))
     }
 
-    pub(super) fn chosen(table: &Table, chosen: &[Choice]) -> Result<Self, String> {
-        let indexes = chosen
+    pub(super) fn from_choices(table: &Table, overrides: &[Choice]) -> Result<Self, String> {
+        let indexes = overrides
             .iter()
             .map(|choice| Ok((choice.kind, choice.indexes(table)?)));
         indexes.collect::<Result<_, _>>().map(Self)
@@ -186,7 +189,7 @@ impl Columns {
     }
 
     /// A row's county, and its code or else its name, in lower case.
-    pub(super) fn key_of(&self, row: Row<'_>) -> Option<[String; 2]> {
+    pub(super) fn row_key(&self, row: Row<'_>) -> Option<[String; 2]> {
         let mut keys = [ColumnKind::Id, ColumnKind::Name]
             .into_iter()
             .map(|kind| self.text(row, kind));
@@ -202,7 +205,7 @@ impl Columns {
     /// How many rows have the county and the key of an earlier row.
     pub fn repeats(&self, table: &Table) -> usize {
         let mut keys_seen = BTreeSet::new();
-        let keys = table.rows().filter_map(|row| self.key_of(row));
+        let keys = table.rows().filter_map(|row| self.row_key(row));
         keys.map(|key| keys_seen.insert(key))
             .filter(|is_new| !is_new)
             .count()
@@ -215,12 +218,12 @@ impl Columns {
 
     /// Says which column this kind of night needs, if the list lacks it.
     pub fn missing(&self, night: Night) -> Option<&'static str> {
-        let lacks = |kind| self.place(kind).is_none();
-        if lacks(ColumnKind::Name) && lacks(ColumnKind::Id) {
+        let lacks_column = |kind| self.place(kind).is_none();
+        if lacks_column(ColumnKind::Name) && lacks_column(ColumnKind::Id) {
             Some("no column looks like the names of the precincts")
-        } else if night.awards() && lacks(ColumnKind::Delegates) {
+        } else if night.awards() && lacks_column(ColumnKind::Delegates) {
             Some("no column says how many delegates a precinct elects")
-        } else if night == Night::Iowa2020 && lacks(ColumnKind::StateDelegates) {
+        } else if night == Night::Iowa2020 && lacks_column(ColumnKind::StateDelegates) {
             Some(
                 "no column says how many delegates the precinct's county sends to the state convention",
             )
@@ -246,7 +249,7 @@ impl Columns {
 
     /// A row's value on one line. Several columns give `2-1` or `Milltown 2 1`.
     pub fn text(&self, row: Row<'_>, kind: ColumnKind) -> String {
-        join(
+        join_cells(
             self.places(kind)
                 .iter()
                 .map(|index| row.unwrapped(row.cell(*index))),
@@ -254,11 +257,11 @@ impl Columns {
     }
 
     /// The indexes of further columns that look like this kind and have no other use.
-    pub(super) fn unused_like(&self, kind: ColumnKind, header: &[String]) -> Vec<usize> {
+    pub(super) fn unused_of_kind(&self, kind: ColumnKind, header: &[String]) -> Vec<usize> {
         let is_unused = |index: &usize| !self.uses(*index);
-        let similar = header.iter().enumerate();
-        let similar = similar.filter(|(_, name)| kind.fit(&header_words(name)).is_some());
-        similar.map(|(index, _)| index).filter(is_unused).collect()
+        let matches = header.iter().enumerate();
+        let matches = matches.filter(|(_, name)| kind.fit(&header_words(name)).is_some());
+        matches.map(|(index, _)| index).filter(is_unused).collect()
     }
 
     /// A row's cell in the column of this kind; empty if there is no such column.
@@ -268,7 +271,7 @@ impl Columns {
 }
 
 /// Joins the parts of a value that is in several columns.
-pub(super) fn join(parts: impl Iterator<Item = String>) -> String {
+pub(super) fn join_cells(parts: impl Iterator<Item = String>) -> String {
     let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
     parts.join(if parts.iter().any(|part| has_word(part)) {
         " "

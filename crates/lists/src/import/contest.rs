@@ -57,32 +57,34 @@ impl Contest {
 
     /// The contests and the sheets of existing rules, without the lines for write-ins.
     pub fn all_of(rules: &Rules) -> (Vec<Self>, Sheets) {
-        let contests = rules.parts().filter_map(|part| {
-            let heading = part.contest()?;
-            let split_on = rules.sheets().filter(|(_, sheet)| sheet.splits(part));
+        let contests = rules.parts().filter_map(|contest| {
+            let heading = contest.contest()?;
+            let split_on = rules.sheets().filter(|(_, sheet)| sheet.splits(contest));
             Some(Self {
                 line: 0,
                 id: heading.id,
                 code: String::new(),
                 name: heading.name.clone(),
-                candidates: Self::candidates_of(part),
-                winning: Winning::of_method(part.method()),
+                candidates: Self::candidates_of(contest),
+                winning: Winning::of_method(contest.method()),
                 delegates: DelegateSettings::default(),
-                has_blank: part.omitted().map(|_| false),
+                has_blank: contest.omitted().map(|_| false),
                 counties: BTreeSet::new(),
                 split_on: split_on.map(|(id, _)| id.clone()).collect(),
             })
         });
         let sheets = rules.sheets().map(|(id, sheet)| {
-            let ids = sheet.parts().filter_map(|part| Some(part.contest()?.id));
+            let ids = sheet
+                .parts()
+                .filter_map(|contest| Some(contest.contest()?.id));
             (id.clone(), ids.collect())
         });
         (contests.collect(), sheets.collect())
     }
 
     /// The names in one existing count, without the line for write-ins.
-    pub fn candidates_of(part: &Rules) -> Vec<String> {
-        let groups = part.groups().iter().filter(|it| !it.id.is_write_ins());
+    pub fn candidates_of(contest: &Rules) -> Vec<String> {
+        let groups = contest.groups().iter().filter(|it| !it.id.is_write_ins());
         groups.map(|it| it.name.clone()).collect()
     }
 }

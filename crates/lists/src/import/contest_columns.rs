@@ -13,35 +13,35 @@ use super::contest_counties::{county_key, locates_contests, split_by_county};
 use super::contest_ids::key;
 use super::contest_row::ContestRow;
 use super::delegates::DelegateSettings;
-use super::doubts::{ParsedRow, unused_column, unused_numbers};
+use super::doubts::{ParsedRow, column_warnings, unused_numbers};
 use super::winning::{Winning, other_method};
 
-const CODE: &str = "contest id, contest code, contest number, contest no, race id, office id, office code, id, code, \
+const CODE_HEADINGS: &str = "contest id, contest code, contest number, contest no, race id, office id, office code, id, code, \
                     clave, codigo";
-const CONTEST: &str = "contest, office, race, question, office or question, office question, contienda, cargo, pregunta";
-const NAME: &str = "contest name, contest title, race name, office name, office title";
+const OFFICE_HEADINGS: &str = "contest, office, race, question, office or question, office question, contienda, cargo, pregunta";
+const NAME_HEADINGS: &str = "contest name, contest title, race name, office name, office title";
 /// Headings that mean the contest or the candidate, whichever has no other column.
-const VAGUE: &str = "name, title, nombre";
-const CANDIDATE: &str = "candidate, candidate name, candidates, candidate or choice, candidate or answer, \
+const VAGUE_HEADINGS: &str = "name, title, nombre";
+const CANDIDATE_HEADINGS: &str = "candidate, candidate name, candidates, candidate or choice, candidate or answer, \
                          candidate choice, choice, choice name, choices, option, options, answer, answers, \
                          candidato, candidata, candidatos, opcion";
-const DISTRICT: &str = "district, district name, district number, distrito, ward, seat";
-const COUNTY: &str = "county, county name, condado";
-const SEATS: &str = "seats, number of seats, no of seats, num seats, open seats, seats available, seats to fill, of seats, seats up, seats contested, \
+const DISTRICT_HEADINGS: &str = "district, district name, district number, distrito, ward, seat";
+const COUNTY_HEADINGS: &str = "county, county name, condado";
+const SEAT_HEADINGS: &str = "seats, number of seats, no of seats, num seats, open seats, seats available, seats to fill, of seats, seats up, seats contested, \
                      number elected, number to elect, number to be elected, to elect, winners, number of winners, \
                      vacancies, number of vacancies, positions, number of positions, puestos, escanos";
-const MARKS: &str = "vote for, vote for up to, vote for number, number to vote for, num vote for, votes allowed, \
+const MARK_HEADINGS: &str = "vote for, vote for up to, vote for number, number to vote for, num vote for, votes allowed, \
                      marks, max votes, maximum votes, votes per voter, max selections, choose up to";
-const NEEDS: &str = "needs, threshold, majority, majority needed, majority required, required majority, vote required, \
+const THRESHOLD_HEADINGS: &str = "needs, threshold, majority, majority needed, majority required, required majority, vote required, \
                      needed to pass, required to pass, to pass, passing threshold, passage threshold";
 
-const DELEGATES: [&str; 4] = [
+const DELEGATE_HEADINGS: [&str; 4] = [
     "delegates, national delegates",
     "delegate threshold",
     "winner takes all, winner take all",
     "delegate rounding",
 ];
-const BLANK: &str = "blank ballots";
+const BLANK_HEADINGS: &str = "blank ballots";
 
 /// The indexes of the columns in a table of contests.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -63,8 +63,8 @@ impl ContestColumns {
     /// How much a cell looks like the name of such a column. A list of precincts in the same workbook also has `Name`
     /// and `Id`, so they do not count.
     pub fn likeness(cell: &str) -> Option<Likeness> {
-        let mut lists = [CONTEST, NAME, CANDIDATE].into_iter();
-        if lists.any(|names| rank(names, cell).is_some()) {
+        let mut lists = [OFFICE_HEADINGS, NAME_HEADINGS, CANDIDATE_HEADINGS].into_iter();
+        if lists.any(|names| heading_rank(names, cell).is_some()) {
             return Some(Likeness::Exact);
         }
         (CandidateColumns::is_heading(cell) || may_be_contest(cell)).then_some(Likeness::Partial)
@@ -76,8 +76,8 @@ impl ContestColumns {
         let (index, _) = headings.find(|(index, heading)| {
             let cells = table.rows().map(|row| key(row.cell(*index)));
             let contests: BTreeSet<_> = cells.filter(|cell| !cell.is_empty()).collect();
-            (rank(CONTEST, heading)
-                .or_else(|| rank(NAME, heading))
+            (heading_rank(OFFICE_HEADINGS, heading)
+                .or_else(|| heading_rank(NAME_HEADINGS, heading))
                 .is_some()
                 || may_be_contest(heading))
                 && contests.len() > 1
@@ -88,8 +88,10 @@ impl ContestColumns {
     /// What a table with the candidates of one contest says about how it is won.
     #[deprecated(note = "use `of_one_contest` and `terms`, which also return the doubts")]
     pub fn winning(table: &Table) -> Result<Winning, String> {
-        let indexes = [SEATS, MARKS, NEEDS].map(|names| find_column(table, names));
-        let office = find_column(table, CONTEST).or_else(|| find_column(table, NAME));
+        let indexes = [SEAT_HEADINGS, MARK_HEADINGS, THRESHOLD_HEADINGS]
+            .map(|names| find_column(table, names));
+        let office =
+            find_column(table, OFFICE_HEADINGS).or_else(|| find_column(table, NAME_HEADINGS));
         table.rows().try_fold(Winning::default(), |all, row| {
             let cell = |index: Option<usize>| index.map_or("", |index| row.cell(index));
             all.and(Winning::of_cells(indexes.map(cell))?)?
@@ -100,14 +102,16 @@ impl ContestColumns {
     /// The columns, or which one is missing.
     pub fn find(table: &Table) -> Result<Self, &'static str> {
         let column = |names| find_column(table, names);
-        let candidate = CandidateColumns::find(table, column(CANDIDATE), column(VAGUE));
-        let mut vague =
-            column(VAGUE).filter(|it| candidate.as_ref().is_none_or(|names| names.0 != [*it]));
+        let candidate =
+            CandidateColumns::find(table, column(CANDIDATE_HEADINGS), column(VAGUE_HEADINGS));
+        let mut vague = column(VAGUE_HEADINGS)
+            .filter(|it| candidate.as_ref().is_none_or(|names| names.0 != [*it]));
         // Beside first and last names, a column `Name` has the whole name if the contest has its own column.
-        vague.take_if(|_| column(CANDIDATE).is_none() && column(CONTEST).is_some());
-        let likely = table.header().iter().position(|it| may_be_contest(it));
+        vague
+            .take_if(|_| column(CANDIDATE_HEADINGS).is_none() && column(OFFICE_HEADINGS).is_some());
+        let fallback = table.header().iter().position(|it| may_be_contest(it));
         // A column `id` that differs in every row numbers the candidates.
-        let repeats = |it: &usize| {
+        let has_repeats = |it: &usize| {
             table
                 .rows()
                 .map(|row| row.cell(*it))
@@ -115,32 +119,32 @@ impl ContestColumns {
                 .len()
                 < table.rows().count()
         };
-        let code = column(CODE).filter(|it| {
-            repeats(it)
-                || !column(CONTEST)
-                    .or_else(|| column(NAME))
-                    .is_some_and(|it| repeats(&it))
+        let code = column(CODE_HEADINGS).filter(|it| {
+            has_repeats(it)
+                || !column(OFFICE_HEADINGS)
+                    .or_else(|| column(NAME_HEADINGS))
+                    .is_some_and(|it| has_repeats(&it))
         });
-        let (code, name) = match (code, column(CONTEST), column(NAME)) {
+        let (code, name) = match (code, column(OFFICE_HEADINGS), column(NAME_HEADINGS)) {
             (code, contest, Some(name)) => (code.or(contest), Some(name)),
-            (Some(code), contest, None) => (Some(code), contest.or(vague).or(likely)),
+            (Some(code), contest, None) => (Some(code), contest.or(vague).or(fallback)),
             (None, Some(contest), None) if vague.is_some() => (Some(contest), vague),
-            (None, contest, None) => (None, contest.or(vague).or(likely)),
+            (None, contest, None) => (None, contest.or(vague).or(fallback)),
         };
-        let name = name.or_else(|| column(DISTRICT).filter(|_| code.is_none()));
+        let name = name.or_else(|| column(DISTRICT_HEADINGS).filter(|_| code.is_none()));
         code.or(name).ok_or("no column looks like the contests")?;
         let mut columns = Self {
             code,
             name,
-            district: column(DISTRICT).filter(|it| Some(*it) != name),
-            county: column(COUNTY),
-            blank: column(BLANK),
+            district: column(DISTRICT_HEADINGS).filter(|it| Some(*it) != name),
+            county: column(COUNTY_HEADINGS),
+            blank: column(BLANK_HEADINGS),
             ..Self::of_one_contest(
                 table,
                 candidate.ok_or("no column looks like the candidates")?,
             )
         };
-        if !locates_contests(&columns.written_rows(table)) {
+        if !locates_contests(&columns.raw_rows(table)) {
             columns.county = None;
         }
         Ok(columns)
@@ -151,12 +155,13 @@ impl ContestColumns {
         let column = |names| find_column(table, names);
         Self {
             code: None,
-            name: column(CONTEST).or_else(|| column(NAME)),
+            name: column(OFFICE_HEADINGS).or_else(|| column(NAME_HEADINGS)),
             district: None,
             county: None,
-            winning: [SEATS, MARKS, NEEDS].map(column),
-            has_vague_threshold: column(NEEDS).is_some_and(|it| Some(it) == column("threshold")),
-            delegates: DELEGATES.map(column),
+            winning: [SEAT_HEADINGS, MARK_HEADINGS, THRESHOLD_HEADINGS].map(column),
+            has_vague_threshold: column(THRESHOLD_HEADINGS)
+                .is_some_and(|it| Some(it) == column("threshold")),
+            delegates: DELEGATE_HEADINGS.map(column),
             blank: None,
             candidate,
         }
@@ -165,7 +170,7 @@ impl ContestColumns {
     /// What a table with one contest says about how it is won, and the warnings about that.
     pub fn terms(&self, table: &Table) -> Result<(Winning, DelegateSettings, Vec<String>), String> {
         let (rows, mut winning, mut delegates) = (
-            self.written_rows(table),
+            self.raw_rows(table),
             Winning::default(),
             DelegateSettings::default(),
         );
@@ -179,7 +184,7 @@ impl ContestColumns {
             )?)?;
         }
         if self.has_vague_threshold {
-            delegates.take_threshold(&mut winning.needs);
+            delegates.move_threshold(&mut winning.needs);
         }
         let office = rows
             .iter()
@@ -213,8 +218,8 @@ impl ContestColumns {
                 contest.map(|it| it.winning).unwrap_or_default(),
             )
         }));
-        let after_local = contests.iter().skip_while(|it| !it.is_local());
-        doubts.extend(after_local.filter(|it| !it.is_local()).map(|Contest { name, .. }| {
+        let later_contests = contests.iter().skip_while(|it| !it.is_local());
+        doubts.extend(later_contests.filter(|it| !it.is_local()).map(|Contest { name, .. }| {
             format!("`{name}` has no county, so every county gets it; if that is wrong, write the county into its rows")
         }));
         doubts
@@ -239,7 +244,7 @@ impl ContestColumns {
             self.unused_indexes(table).into_iter(),
         );
         indexes
-            .flat_map(|index| unused_column(table, index, &rows))
+            .flat_map(|index| column_warnings(table, index, &rows))
             .collect()
     }
 
@@ -250,8 +255,8 @@ impl ContestColumns {
     }
 
     fn unused_indexes(&self, table: &Table) -> Vec<usize> {
-        let named = [self.code, self.name, self.district, self.county, self.blank];
-        let used = named
+        let single_columns = [self.code, self.name, self.district, self.county, self.blank];
+        let used = single_columns
             .into_iter()
             .chain(self.winning)
             .chain(self.delegates)
@@ -265,13 +270,13 @@ impl ContestColumns {
 
     /// The rows, in which each county's contest has a name of its own.
     pub(super) fn rows(&self, table: &Table) -> Vec<ContestRow> {
-        let mut rows = self.written_rows(table);
+        let mut rows = self.raw_rows(table);
         split_by_county(&mut rows);
         rows
     }
 
-    fn written_rows(&self, table: &Table) -> Vec<ContestRow> {
-        let (mut above, mut county) =
+    fn raw_rows(&self, table: &Table) -> Vec<ContestRow> {
+        let (mut row_above, mut county) =
             ([String::new(), String::new(), String::new()], String::new());
         let read = |row: Row<'_>| {
             let cell = |index: Option<usize>| {
@@ -283,14 +288,14 @@ impl ContestColumns {
                 cells[2].truncate(length);
             }
             let has_name_only = cells.each_ref().map(String::is_empty) == [true, false, true];
-            let filled = fill_from_above(cells, &above);
-            if filled != above || !cell(self.county).is_empty() {
+            let full_cells = fill_from_above(cells, &row_above);
+            if full_cells != row_above || !cell(self.county).is_empty() {
                 county = Some(cell(self.county))
                     .filter(|it| !county_key(it).is_empty())
                     .unwrap_or_default();
             }
-            above = filled;
-            let [code, name, district] = &above;
+            row_above = full_cells;
+            let [code, name, district] = &row_above;
             ContestRow {
                 line: row.line(),
                 code: code.clone(),
@@ -321,35 +326,35 @@ impl ContestColumns {
 }
 
 /// Fills the blank ones among code, name and district from the row above, unless the row begins another contest.
-fn fill_from_above(cells: [String; 3], above: &[String; 3]) -> [String; 3] {
-    let ([code, name, district], [code_above, name_above, district_above]) = (&cells, above);
-    let agrees = |cell: &str, above: &str| cell.is_empty() || key(cell) == key(above);
+fn fill_from_above(cells: [String; 3], row_above: &[String; 3]) -> [String; 3] {
+    let ([code, name, district], [code_above, name_above, district_above]) = (&cells, row_above);
+    let agrees = |cell: &str, row_above: &str| cell.is_empty() || key(cell) == key(row_above);
     if !agrees(code, code_above) || !agrees(name, name_above) {
         cells
     } else if !agrees(district, district_above) {
         [code.clone(), name_above.clone(), district.clone()]
     } else {
-        above.clone()
+        row_above.clone()
     }
 }
 
 /// `Office Sought` or `RaceTitle`, but not `Office Phone`.
 fn may_be_contest(heading: &str) -> bool {
     let words = header_words(heading);
-    let is_plain = |word: &String| {
+    let is_known_word = |word: &String| {
         let known = "office contest race position sought seeking running for title name desc description long full ballot";
         known.split(' ').any(|it| it == word)
     };
-    text::has_any(&words, "office contest race") && words.iter().all(is_plain)
+    text::has_any(&words, "office contest race") && words.iter().all(is_known_word)
 }
 
 fn find_column(table: &Table, names: &str) -> Option<usize> {
     let header = table.header().iter().enumerate();
-    let ranked = header.filter_map(|(index, cell)| Some((rank(names, cell)?, index)));
+    let ranked = header.filter_map(|(index, cell)| Some((heading_rank(names, cell)?, index)));
     ranked.min().map(|(_, index)| index)
 }
 
-fn rank(names: &str, cell: &str) -> Option<usize> {
+fn heading_rank(names: &str, cell: &str) -> Option<usize> {
     let spellings = [header_words(cell).concat(), words(cell).concat()];
     let mut names = names.split(", ");
     names.position(|name| spellings.contains(&name.replace(' ', "")))

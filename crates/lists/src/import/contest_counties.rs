@@ -9,7 +9,7 @@ use super::contest_ids::key;
 use super::contest_row::ContestRow;
 
 /// The candidates of one contest, by the county in their rows.
-type ByCounty = BTreeMap<Vec<String>, BTreeSet<Vec<String>>>;
+type CandidatesByCounty = BTreeMap<Vec<String>, BTreeSet<Vec<String>>>;
 
 /// A county's name without the word for a county.
 pub(super) fn county_key(name: &str) -> Vec<String> {
@@ -22,9 +22,9 @@ pub(super) fn county_key(name: &str) -> Vec<String> {
 
 /// Whether the column says where contests are held: some have no county, or a county's office or own field.
 pub(super) fn locates_contests(rows: &[ContestRow]) -> bool {
-    let contests = by_contest(rows);
-    let has_county = |counties: &ByCounty| counties.keys().any(|it| !it.is_empty());
-    let is_local = |(name, counties): (&Vec<String>, &ByCounty)| {
+    let contests = group_by_contest(rows);
+    let has_county = |counties: &CandidatesByCounty| counties.keys().any(|it| !it.is_empty());
+    let is_local = |(name, counties): (&Vec<String>, &CandidatesByCounty)| {
         let has_own_candidates =
             counties.len() > 1 && counties.values().all(|people| people.len() > 1);
         !has_county(counties)
@@ -38,7 +38,7 @@ pub(super) fn locates_contests(rows: &[ContestRow]) -> bool {
 
 /// Gives each county its own contest. A contest with the same candidate in several counties stays one.
 pub(super) fn split_by_county(rows: &mut [ContestRow]) {
-    let contests = by_contest(rows);
+    let contests = group_by_contest(rows);
     let mut first_counties = BTreeMap::new();
     for row in rows {
         let Some(counties) = contests.get(&contest_key(row)).filter(|it| it.len() > 1) else {
@@ -46,10 +46,10 @@ pub(super) fn split_by_county(rows: &mut [ContestRow]) {
         };
         let people: Vec<_> = counties.values().flatten().collect();
         if people.iter().collect::<BTreeSet<_>>().len() < people.len() {
-            let first = first_counties
+            let first_county = first_counties
                 .entry((contest_key(row), words(&row.candidate)))
                 .or_insert_with(|| row.county.clone());
-            if *first != row.county {
+            if *first_county != row.county {
                 row.candidate.clear();
             }
         } else if !county_key(&row.county).is_empty() {
@@ -65,8 +65,8 @@ fn contest_key(row: &ContestRow) -> Vec<String> {
     key(row.display_name())
 }
 
-fn by_contest(rows: &[ContestRow]) -> BTreeMap<Vec<String>, ByCounty> {
-    let mut contests: BTreeMap<_, ByCounty> = BTreeMap::new();
+fn group_by_contest(rows: &[ContestRow]) -> BTreeMap<Vec<String>, CandidatesByCounty> {
+    let mut contests: BTreeMap<_, CandidatesByCounty> = BTreeMap::new();
     for row in rows.iter().filter(|row| !row.candidate.is_empty()) {
         let counties = contests.entry(contest_key(row)).or_default();
         let people = counties.entry(county_key(&row.county)).or_default();

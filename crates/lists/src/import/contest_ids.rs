@@ -37,41 +37,42 @@ pub(super) fn ids(contests: &[(&str, &str)]) -> Vec<ContestId> {
 }
 
 fn generate_id((code, name): (&str, &str), used_ids: &[ContestId]) -> Option<ContestId> {
-    let stems = [code, name].map(shortened);
+    let stems = [code, name].map(id_stem);
     let stem = stems.iter().find(|it| ContestId::parse(it).is_some());
     let stem = stem.map_or("contest", String::as_str);
     // There are more numbers than ids that are taken, so one of them is free.
-    let numbered = (2..used_ids.len().saturating_add(3)).map(|number| {
+    let numbered_ids = (2..used_ids.len().saturating_add(3)).map(|number| {
         let start: String = stem.chars().take(MAX_ID_BYTES - 4).collect();
         format!("{}-{number}", start.trim_end_matches('-'))
     });
-    let all = std::iter::once(stem.to_owned()).chain(numbered);
-    all.filter_map(|id| ContestId::parse(&id))
+    let options = std::iter::once(stem.to_owned()).chain(numbered_ids);
+    options
+        .filter_map(|id| ContestId::parse(&id))
         .find(|id| !used_ids.contains(id))
 }
 
 /// `state-house-12` for `State House, district 12`. Numbers stay, because they tell contests apart.
-fn shortened(text: &str) -> String {
-    let mut all = key(text);
-    all.retain(|word| word.is_ascii() && !FILLER_WORDS.contains(&word.as_str()));
+fn id_stem(text: &str) -> String {
+    let mut id_words = key(text);
+    id_words.retain(|word| word.is_ascii() && !FILLER_WORDS.contains(&word.as_str()));
     // An id begins with a letter: `District 4 Delegate` gives `delegate-4`.
-    let first_word = all
+    let first_word = id_words
         .iter()
         .position(|word| word.starts_with(char::is_alphabetic));
-    all.rotate_left(first_word.unwrap_or_default());
+    id_words.rotate_left(first_word.unwrap_or_default());
     let is_number = |word: &&String| word.contains(|character: char| character.is_ascii_digit());
-    let whole = all.join("-");
-    if whole.len() <= MAX_ID_BYTES {
-        return whole;
+    let full_id = id_words.join("-");
+    if full_id.len() <= MAX_ID_BYTES {
+        return full_id;
     }
     let abbreviate = |letters: usize| {
-        let first = all.iter().filter(|word| !is_number(word)).take(2);
-        let first = first.map(|word| word.chars().take(letters).collect::<String>());
-        let numbers = all.iter().filter(is_number).take(2).cloned();
-        first.chain(numbers).collect::<Vec<_>>().join("-")
+        let stems = id_words.iter().filter(|word| !is_number(word)).take(2);
+        let stems = stems.map(|word| word.chars().take(letters).collect::<String>());
+        let numbers = id_words.iter().filter(is_number).take(2).cloned();
+        stems.chain(numbers).collect::<Vec<_>>().join("-")
     };
-    let mut fitting = (1..=MAX_ID_BYTES).rev().map(abbreviate);
-    fitting
+    let mut short_ids = (1..=MAX_ID_BYTES).rev().map(abbreviate);
+    short_ids
         .find(|id| id.len() <= MAX_ID_BYTES)
         .unwrap_or_default()
 }

@@ -34,7 +34,7 @@ impl ContestMarks {
                 .any(|kind| columns.places(*kind).contains(&index))
         };
         let headings = table.header().iter().enumerate();
-        let found = headings.filter_map(|(index, heading)| {
+        let found_columns = headings.filter_map(|(index, heading)| {
             let cells: Vec<&str> = table.rows().map(|row| row.cell(index)).collect();
             let district_column =
                 || district_column(heading, &cells, contests).filter(|_| !names_precincts(index));
@@ -43,12 +43,13 @@ impl ContestMarks {
                 mark_column_for_contest(heading, &cells, contests).or_else(district_column)?,
             ))
         });
-        let (indexes, mark_columns): (Vec<usize>, Vec<MarkColumn>) = found.unzip();
-        let mut others = columns.places(ColumnKind::Contests).iter();
+        let (indexes, mark_columns): (Vec<usize>, Vec<MarkColumn>) = found_columns.unzip();
+        let mut chosen_columns = columns.places(ColumnKind::Contests).iter();
         // The cells of a row are joined by `;`, so with several columns none of them may have one.
         let has_separator = |index: &usize| table.rows().any(|row| row.cell(*index).contains(';'));
         let is_unclear = indexes.len() > 1 && indexes.iter().any(has_separator);
-        if indexes.is_empty() || is_unclear || others.any(|index| !indexes.contains(index)) {
+        if indexes.is_empty() || is_unclear || chosen_columns.any(|index| !indexes.contains(index))
+        {
             return Self::default();
         }
         columns.reassign(ColumnKind::Contests, indexes);
@@ -60,12 +61,12 @@ impl ContestMarks {
     pub(super) fn read(&self, cells: &str, contests: &[Contest]) -> Option<Vec<SheetContest>> {
         let entries = contests.iter().filter_map(|&Contest { id, .. }| {
             let (mut has_column, mut is_marked, mut districts) = (false, false, BTreeSet::new());
-            let mut has_part = false;
+            let mut is_partial = false;
             for (cell, mark_column) in cells.split(';').zip(self.0.iter().cycle()) {
                 match mark_column {
                     MarkColumn::Contest(column_id) if *column_id == id => {
-                        is_marked |= parse_yes_no(cell) == Some(true) || is_part(cell);
-                        has_part |= is_part(cell);
+                        is_marked |= parse_yes_no(cell) == Some(true) || says_partly(cell);
+                        is_partial |= says_partly(cell);
                     }
                     MarkColumn::Districts(numbers) if numbers.contains_key(&id) => {
                         districts.extend(numbers_in(cell));
@@ -75,7 +76,7 @@ impl ContestMarks {
                 }
                 has_column = true;
             }
-            let is_split = has_part || districts.len() > 1;
+            let is_split = is_partial || districts.len() > 1;
             (is_marked || !has_column).then_some(SheetContest { id, is_split })
         });
         (!self.0.is_empty()).then(|| entries.collect())
@@ -87,10 +88,10 @@ fn mark_column_for_contest(
     cells: &[&str],
     contests: &[Contest],
 ) -> Option<MarkColumn> {
-    let contest = contests.iter().find(|it| is_named(it, heading))?;
+    let contest = contests.iter().find(|it| is_contest_heading(it, heading))?;
     let marks: Vec<bool> = cells
         .iter()
-        .map(|cell| parse_yes_no(cell).or_else(|| is_part(cell).then_some(true)))
+        .map(|cell| parse_yes_no(cell).or_else(|| says_partly(cell).then_some(true)))
         .collect::<Option<_>>()?;
     marks
         .contains(&true)
@@ -99,28 +100,30 @@ fn mark_column_for_contest(
 
 /// The heading must fit one office, or offices of single counties, and the cells must have a district of it.
 fn district_column(heading: &str, cells: &[&str], contests: &[Contest]) -> Option<MarkColumn> {
-    let all = contests
+    let districts = contests
         .iter()
-        .filter_map(|it| Some((it, District::of_contest(&it.name)?)));
-    let fitting: Vec<_> = all.filter(|(_, district)| district.fits(heading)).collect();
-    let offices: BTreeSet<_> = fitting
+        .filter_map(|it| Some((it, District::from_name(&it.name)?)));
+    let matches: Vec<_> = districts
+        .filter(|(_, district)| district.fits_heading(heading))
+        .collect();
+    let offices: BTreeSet<_> = matches
         .iter()
         .filter(|(it, _)| !it.is_local())
         .map(|(_, it)| &it.office)
         .collect();
     let is_used = |cell: &&str| {
-        fitting
+        matches
             .iter()
             .any(|(_, it)| numbers_in(cell).contains(&it.number))
     };
-    let numbers = fitting
+    let numbers = matches
         .iter()
         .map(|(contest, it)| (contest.id, it.number.clone()));
-    let is_one_map = offices.len() <= 1 || District::is_legislative(heading);
-    (is_one_map && cells.iter().any(is_used)).then(|| MarkColumn::Districts(numbers.collect()))
+    let is_one_office = offices.len() <= 1 || District::is_legislative(heading);
+    (is_one_office && cells.iter().any(is_used)).then(|| MarkColumn::Districts(numbers.collect()))
 }
 
-fn is_named(contest: &Contest, heading: &str) -> bool {
+fn is_contest_heading(contest: &Contest, heading: &str) -> bool {
     let (heading, names) = (
         key(heading),
         [contest.id.as_str(), &contest.code, &contest.name],
@@ -129,7 +132,7 @@ fn is_named(contest: &Contest, heading: &str) -> bool {
 }
 
 /// Whether a text says that only some voters of a precinct have a contest.
-pub(super) fn is_part(text: &str) -> bool {
+pub(super) fn says_partly(text: &str) -> bool {
     ["part", "partly", "partial", "some", "split", "parte"].contains(&key(text).concat().as_str())
 }
 

@@ -45,21 +45,21 @@ pub fn contests(
 ) -> Result<Vec<Contest>, Vec<Problem>> {
     let (mut drafts, mut problems) = (Vec::new(), Vec::new());
     for row in columns.rows(table) {
-        let added = check_cells(&row, &name_fault).and_then(|()| add(&mut drafts, &row));
-        problems.extend(added.err().map(|what| Problem::new(row.line, what)));
+        let outcome = check_cells(&row, &name_fault).and_then(|()| add_row(&mut drafts, &row));
+        problems.extend(outcome.err().map(|what| Problem::new(row.line, what)));
     }
     // A refused row would cause further problems that are not the table's.
     if problems.is_empty() {
         problems.extend(drafts.iter().filter_map(check_candidates));
         for it in drafts.iter_mut().filter(|_| columns.has_vague_threshold) {
-            it.delegates.take_threshold(&mut it.winning.needs);
+            it.delegates.move_threshold(&mut it.winning.needs);
         }
         problems.extend(
             drafts
                 .iter_mut()
-                .filter_map(|it| complete_winning(it).err()),
+                .filter_map(|it| add_terms_from_name(it).err()),
         );
-        problems.extend(check_all(&drafts));
+        problems.extend(check_contests(&drafts));
     }
     if !problems.is_empty() {
         problems.sort_by_key(|problem| problem.line);
@@ -115,7 +115,7 @@ fn check_cells(
     Ok(())
 }
 
-fn add(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), String> {
+fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), String> {
     let candidates = candidates_in(&row.candidate)?;
     let index = contest_index(drafts, row)?;
     if index == drafts.len() {
@@ -149,24 +149,24 @@ fn add(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), String> {
 }
 
 /// Adds what the contest's name says about how it is won.
-fn complete_winning(contest: &mut DraftContest) -> Result<(), Problem> {
+fn add_terms_from_name(contest: &mut DraftContest) -> Result<(), Problem> {
     let problem = |what: &str| Problem::new(contest.line, format!("in `{}`, {what}", contest.name));
     let names: Vec<String> = contest
         .candidates
         .iter()
         .map(|(_, name)| name.clone())
         .collect();
-    let (mut named, stated) = (Winning::of_name(&contest.name), contest.winning);
+    let (mut from_name, stated) = (Winning::of_name(&contest.name), contest.winning);
     if is_question(&names) {
         // The text of a question may speak of seats.
-        (named.seats, named.marks) = (None, None);
+        (from_name.seats, from_name.marks) = (None, None);
         if stated.seats.max(stated.marks) > Some(1) {
             return Err(problem(
                 "a question has several seats or marks; leave those cells empty",
             ));
         }
     }
-    let all = stated.and(named).map_err(|what| problem(&what))?;
+    let all = stated.and(from_name).map_err(|what| problem(&what))?;
     if all.seats.is_some() && all.marks > all.seats {
         return Err(problem(
             "a voter has more marks than there are seats; correct one of the numbers",
@@ -185,9 +185,9 @@ fn contest_index(drafts: &[DraftContest], row: &ContestRow) -> Result<usize, Str
             row.candidate
         ));
     }
-    let find = |wanted: &str, field: fn(&DraftContest) -> &String| {
-        let (wanted, mut all) = (key(wanted), drafts.iter().enumerate());
-        all.find(|(_, it)| !field(it).is_empty() && key(field(it)) == wanted)
+    let find = |search_key: &str, field: fn(&DraftContest) -> &String| {
+        let (search_key, mut all) = (key(search_key), drafts.iter().enumerate());
+        all.find(|(_, it)| !field(it).is_empty() && key(field(it)) == search_key)
     };
     let display_name = row.display_name();
     match (find(code, |it| &it.code), find(display_name, |it| &it.name)) {
@@ -222,16 +222,16 @@ fn candidates_in(cell: &str) -> Result<Vec<String>, String> {
 
 fn check_candidates(contest: &DraftContest) -> Option<Problem> {
     let (name, all) = (&contest.name, &contest.candidates);
-    let people = all
+    let real_names = all
         .iter()
         .filter(|(_, name)| !is_write_ins(name) && !is_no_candidate(name));
-    let people: Vec<String> = people.map(|(_, name)| name.clone()).collect();
-    if people.is_empty() || all.len() > MAX_GROUPS {
-        let what = if people.is_empty() && all.iter().any(|(_, name)| is_write_ins(name)) {
+    let real_names: Vec<String> = real_names.map(|(_, name)| name.clone()).collect();
+    if real_names.is_empty() || all.len() > MAX_GROUPS {
+        let what = if real_names.is_empty() && all.iter().any(|(_, name)| is_write_ins(name)) {
             "has only write-ins, which are not counted by name; add a row for each person who is expected, or leave \
              the contest out"
                 .to_owned()
-        } else if people.is_empty() {
+        } else if real_names.is_empty() {
             "has no candidate; add a row for each, or write `Yes/No` for a question".to_owned()
         } else {
             format!("has more than {MAX_GROUPS} candidates; check the contest in its rows")
@@ -248,18 +248,18 @@ fn check_candidates(contest: &DraftContest) -> Option<Problem> {
         Some(Problem::new(*line, what))
     });
     duplicate.or_else(|| {
-        let what = groups(&people).err()?;
+        let what = groups(&real_names).err()?;
         Some(Problem::new(contest.line, format!("in `{name}`, {what}")))
     })
 }
 
-fn check_all(drafts: &[DraftContest]) -> Option<Problem> {
-    if let Some(extra) = drafts.get(MAX_CONTESTS) {
+fn check_contests(drafts: &[DraftContest]) -> Option<Problem> {
+    if let Some(surplus) = drafts.get(MAX_CONTESTS) {
         let what = format!(
             "an election has at most {MAX_CONTESTS} contests; hold a second one for `{}` and those below",
-            extra.name
+            surplus.name
         );
-        return Some(Problem::new(extra.line, what));
+        return Some(Problem::new(surplus.line, what));
     }
     let has_one_row = |it: &DraftContest| it.candidates.iter().all(|(line, _)| *line == it.line);
     let unopposed = drafts.iter().find(|it| it.candidates.len() == 1);

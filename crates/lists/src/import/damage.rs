@@ -21,7 +21,7 @@ pub(super) fn damage(cell: &str) -> Option<String> {
         Some(format!(
             "`{cell}` is a code that a spreadsheet has rounded to a power of ten; {RETYPE_ADVICE}"
         ))
-    } else if is_error(cell) {
+    } else if is_error_value(cell) {
         Some(format!(
             "`{cell}` is a spreadsheet's error value; correct the formula, or type the value"
         ))
@@ -69,13 +69,15 @@ fn is_date(cell: &str) -> bool {
 /// `3:02` may be a code as it was typed. A spreadsheet adds seconds, or AM.
 fn is_time(cell: &str) -> bool {
     let is_number = |text: &str| text.parse::<u16>().is_ok();
-    let is_sixtieth = |text: &str| text.len() == 2 && text.parse::<u8>().is_ok_and(|it| it < 60);
-    let twelve_hours = cell
+    let is_under_sixty = |text: &str| text.len() == 2 && text.parse::<u8>().is_ok_and(|it| it < 60);
+    let without_am_pm = cell
         .strip_suffix(" AM")
         .or_else(|| cell.strip_suffix(" PM"));
-    match *twelve_hours.unwrap_or(cell).split(':').collect::<Vec<_>>() {
-        [hour, minute, second] => is_number(hour) && is_sixtieth(minute) && is_sixtieth(second),
-        [hour, minute] => twelve_hours.is_some() && is_number(hour) && is_sixtieth(minute),
+    match *without_am_pm.unwrap_or(cell).split(':').collect::<Vec<_>>() {
+        [hour, minute, second] => {
+            is_number(hour) && is_under_sixty(minute) && is_under_sixty(second)
+        }
+        [hour, minute] => without_am_pm.is_some() && is_number(hour) && is_under_sixty(minute),
         _ => false,
     }
 }
@@ -98,7 +100,7 @@ fn is_power_of_ten(cell: &str) -> bool {
 }
 
 /// `#12` and `#A` are names.
-fn is_error(cell: &str) -> bool {
+fn is_error_value(cell: &str) -> bool {
     matches!(cell, "#N/A" | "#N/D" | "#NV" | "NaN")
         || cell.starts_with('#') && cell.ends_with(['!', '?']) && !cell.contains(' ')
         || cell.starts_with("###")

@@ -68,30 +68,31 @@ impl DelegateSettings {
 
     /// Both statements together, unless they contradict each other.
     pub(super) fn and(self, other: Self) -> Result<Self, String> {
-        let both = self.clone().or(other.clone());
-        if both != other.or(self) {
+        let merged = self.clone().or(other.clone());
+        if merged != other.or(self) {
             return Err("the rows differ about the national delegates; write the same in all rows, or rename the \
                         column if it means something else"
                 .to_owned());
         }
-        Ok(both)
+        Ok(merged)
     }
 
     /// In a contest with delegates, a column that is only called `threshold` has theirs.
-    pub(super) fn take_threshold(&mut self, needs: &mut Option<Threshold>) {
+    pub(super) fn move_threshold(&mut self, threshold: &mut Option<Threshold>) {
         if self.parts.is_some() && self.threshold.is_none() {
-            self.threshold = needs.take_if(|it| it.needs().is_none_or(|it| it.base == Base::Votes));
+            self.threshold =
+                threshold.take_if(|it| it.needs().is_none_or(|it| it.base == Base::Votes));
         }
     }
 
-    /// The `earlier` rule with these settings. `districts` are those of the contest's precincts.
+    /// The `old_rule` rule with these settings. `districts` are those of the contest's precincts.
     pub fn delegation(
         &self,
-        earlier: Option<&Delegation>,
+        old_rule: Option<&Delegation>,
         districts: &[&DistrictId],
     ) -> Result<Option<Delegation>, String> {
         let is_none = |text: &str| ["", "none", "0"].contains(&words(text).concat().as_str());
-        let mut rule = match (self.parts.as_deref(), earlier.cloned()) {
+        let mut rule = match (self.parts.as_deref(), old_rule.cloned()) {
             (Some(text), _) if is_none(text) => return Ok(None),
             (Some(text), rule) => rule.unwrap_or_default().with_parts(text, districts).map_err(|why| {
                 format!("{why}. Every part is divided in proportion, so leave out officers who go to the winner")

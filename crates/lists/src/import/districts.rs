@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::contest_ids::key;
 
-const NOUNS: [&str; 8] = [
+const DISTRICT_NOUNS: [&str; 8] = [
     "district", "dist", "distrito", "ward", "hd", "sd", "cd", "ld",
 ];
 
@@ -21,19 +21,22 @@ pub(super) struct District {
 
 impl District {
     /// Reads `State House, district 12`, `Council Ward 3` or `4th District Delegate`. `Question 2` is no district.
-    pub(super) fn of_contest(name: &str) -> Option<Self> {
+    pub(super) fn from_name(name: &str) -> Option<Self> {
         let mut words = key(name.split(['(', '[']).next()?);
-        let is_number =
-            |index: &usize| words.get(*index).is_some_and(|word| number(word).is_some());
+        let is_number = |index: &usize| {
+            words
+                .get(*index)
+                .is_some_and(|word| numeral(word).is_some())
+        };
         let index = match words
             .iter()
-            .rposition(|word| NOUNS.contains(&word.as_str()))
+            .rposition(|word| DISTRICT_NOUNS.contains(&word.as_str()))
         {
             Some(noun) => [noun.checked_add(1), noun.checked_sub(1)]
                 .into_iter()
                 .flatten()
                 .find(is_number)?,
-            None if CHAMBERS.iter().any(|it| office(&words).contains(*it)) => {
+            None if CHAMBERS.iter().any(|it| office_words(&words).contains(*it)) => {
                 let is_seat = words
                     .iter()
                     .any(|it| ["seat", "position", "place"].contains(&it.as_str()));
@@ -44,19 +47,21 @@ impl District {
             }
             None => return None,
         };
-        let number = number(&words.remove(index))?;
+        let number = numeral(&words.remove(index))?;
         Some(Self {
-            office: office(&words),
+            office: office_words(&words),
             number,
         })
     }
 
     /// Whether a column with this heading may have the districts of this office.
-    pub(super) fn fits(&self, heading: &str) -> bool {
+    pub(super) fn fits_heading(&self, heading: &str) -> bool {
         let words = key(heading);
-        let heading_office = office(&words);
+        let heading_office = office_words(&words);
         if heading_office.is_empty() {
-            return words.iter().any(|word| NOUNS.contains(&word.as_str()))
+            return words
+                .iter()
+                .any(|word| DISTRICT_NOUNS.contains(&word.as_str()))
                 && !self.office.contains("ward");
         }
         let is_chamber = ["house", "senate", "assembly"]
@@ -67,25 +72,25 @@ impl District {
 
     /// Whether a heading is such as `Leg. District`. Both chambers of such a state have the same districts.
     pub(super) fn is_legislative(heading: &str) -> bool {
-        office(&key(heading)).iter().eq(["legislature"])
+        office_words(&key(heading)).iter().eq(["legislature"])
     }
 }
 
 /// The districts in a cell: `12`, `HD 012`, `12.0` or `12, 13`.
 pub(super) fn numbers_in(cell: &str) -> BTreeSet<String> {
     let words = key(cell.trim().trim_end_matches(".0"));
-    words.iter().filter_map(|word| number(word)).collect()
+    words.iter().filter_map(|word| numeral(word)).collect()
 }
 
 /// `12` for `012`, `hd12` and `12th`. `12a` and `b` stay.
-fn number(word: &str) -> Option<String> {
+fn numeral(word: &str) -> Option<String> {
     let Some(start) = word.find(|character: char| character.is_ascii_digit()) else {
         return (word.len() == 1).then(|| word.to_owned());
     };
     let digits = word.get(start..)?.trim_start_matches('0');
-    let mut endings = ["st", "nd", "rd", "th"].into_iter();
+    let mut suffixes = ["st", "nd", "rd", "th"].into_iter();
     Some(
-        endings
+        suffixes
             .find_map(|it| digits.strip_suffix(it))
             .unwrap_or(digits)
             .to_owned(),
@@ -93,7 +98,7 @@ fn number(word: &str) -> Option<String> {
 }
 
 /// The words of an office in one spelling. Congress has one word, so that it never passes for a state's house.
-fn office(words: &[String]) -> BTreeSet<String> {
+fn office_words(words: &[String]) -> BTreeSet<String> {
     let normalized = words.iter().filter_map(|word| match word.as_str() {
         "district" | "dist" | "distrito" | "state" | "no" | "number" | "of" | "for" | "in"
         | "the" => None,
@@ -138,9 +143,12 @@ mod tests {
             ),
             ("Council, ward 03", "3", "Ward", "District"),
         ] {
-            let district = District::of_contest(name).unwrap();
+            let district = District::from_name(name).unwrap();
             assert_eq!(district.number, number);
-            assert!(district.fits(fitting) && !district.fits(other), "{name}");
+            assert!(
+                district.fits_heading(fitting) && !district.fits_heading(other),
+                "{name}"
+            );
         }
         for name in [
             "Question 2",
@@ -148,7 +156,7 @@ mod tests {
             "District Attorney",
             "State House position 2",
         ] {
-            assert_eq!(District::of_contest(name), None, "{name}");
+            assert_eq!(District::from_name(name), None, "{name}");
         }
     }
 }

@@ -11,7 +11,7 @@ use super::column_kind::header_words;
 use super::columns::Columns;
 use super::contest_ids::key;
 use super::contest_marks::parse_yes_no;
-use super::winning::{Winning, number, other_method};
+use super::winning::{Winning, other_method, small_number};
 
 /// The beginnings of words about seats and marks.
 const SEAT_STEMS: &str = "seat elect vot vacan position opening spot slot winner member choose select pick mark top puesto \
@@ -36,39 +36,38 @@ pub fn unused_numbers<'n>(contests: impl Iterator<Item = (&'n str, Winning)>) ->
 }
 
 fn has_unused_number(name: &str, winning: Winning) -> bool {
-    let mut spaced = String::new();
+    let mut spaced_name = String::new();
     for character in name.chars() {
-        spaced.extend(
-            (character.is_alphabetic() && spaced.ends_with(|it: char| it.is_ascii_digit()))
+        spaced_name.extend(
+            (character.is_alphabetic() && spaced_name.ends_with(|it: char| it.is_ascii_digit()))
                 .then_some(' '),
         );
-        spaced.push(character);
+        spaced_name.push(character);
     }
-    let all = words(&spaced);
+    let name_words = words(&spaced_name);
     let is_used = |count: u8| count == 1 || [winning.seats, winning.marks].contains(&Some(count));
-    let is_near_stem = |index: usize| {
+    let is_near_seat_word = |index: usize| {
         // `District 3` has its own noun, and so has `Seat 3` if a column gives the seats.
-        let before = index
+        let prior_word = index
             .checked_sub(1)
-            .and_then(|index| all.get(index..=index))
+            .and_then(|index| name_words.get(index..=index))
             .unwrap_or_default();
-        let is_label = has_any(before, "district dist ward precinct zone area division")
-            || winning.seats.is_some() && has_any(before, "seat position");
+        let is_label = has_any(prior_word, "district dist ward precinct zone area division")
+            || winning.seats.is_some() && has_any(prior_word, "seat position");
         !is_label
-            && all
+            && name_words
                 .iter()
                 .take(index + 4)
                 .skip(index.saturating_sub(6))
-                .any(|it| has_stem(it))
+                .any(|it| is_seat_word(it))
     };
-    let mut bracketed = name.split(['(', ')', '[', ']']).skip(1).step_by(2);
-    all.iter()
-        .enumerate()
-        .any(|(index, word)| number(word).is_some_and(|it| !is_used(it)) && is_near_stem(index))
-        || bracketed.any(|it| number(it.trim()).is_some_and(|it| !is_used(it)))
+    let mut remarks = name.split(['(', ')', '[', ']']).skip(1).step_by(2);
+    name_words.iter().enumerate().any(|(index, word)| {
+        small_number(word).is_some_and(|it| !is_used(it)) && is_near_seat_word(index)
+    }) || remarks.any(|it| small_number(it.trim()).is_some_and(|it| !is_used(it)))
 }
 
-fn has_stem(word: &str) -> bool {
+fn is_seat_word(word: &str) -> bool {
     SEAT_STEMS.split(' ').any(|stem| word.starts_with(stem))
 }
 
@@ -80,13 +79,13 @@ pub(super) struct ParsedRow<'r> {
 }
 
 /// A cell with more words is prose, such as a candidate's answer to a survey.
-const LONGEST_VALUE: usize = 8;
+const MAX_VALUE_WORDS: usize = 8;
 
 /// Warnings about a column that is not used. `rows` are all rows of the table.
-pub(super) fn unused_column(table: &Table, index: usize, rows: &[ParsedRow<'_>]) -> Vec<String> {
+pub(super) fn column_warnings(table: &Table, index: usize, rows: &[ParsedRow<'_>]) -> Vec<String> {
     let cells = table.rows().map(|row| row.cell(index)).zip(rows);
     let cells: Vec<_> = cells
-        .filter(|(cell, _)| (1..=LONGEST_VALUE).contains(&words(cell).len()))
+        .filter(|(cell, _)| (1..=MAX_VALUE_WORDS).contains(&words(cell).len()))
         .collect();
     let heading = table
         .header()
@@ -133,7 +132,7 @@ fn may_have_seats(heading: &[String], cells: &[(&str, &ParsedRow<'_>)]) -> bool 
     let mut differs = false;
     for (cell, row) in cells {
         let (count, seats) = (
-            number(cell.trim_end_matches(".0")),
+            small_number(cell.trim_end_matches(".0")),
             row.winning.seats.or(row.winning.marks),
         );
         if count.is_none()
@@ -142,7 +141,7 @@ fn may_have_seats(heading: &[String], cells: &[(&str, &ParsedRow<'_>)]) -> bool 
             return true;
         }
         values.entry(row.contest).or_default().insert(count);
-        differs |= (seats.is_none() || heading.iter().any(|it| has_stem(it)))
+        differs |= (seats.is_none() || heading.iter().any(|it| is_seat_word(it)))
             && count != seats.or(Some(1));
     }
     differs
@@ -153,26 +152,28 @@ fn may_have_seats(heading: &[String], cells: &[(&str, &ParsedRow<'_>)]) -> bool 
 
 /// The contests in which a column has several groups that would each be a race. Yes and no name no groups.
 fn divided_contests<'r>(cells: &[(&str, &ParsedRow<'r>)]) -> Vec<&'r str> {
-    let mut groups: BTreeMap<(&str, Vec<String>), (u8, u8)> = BTreeMap::new();
+    let mut subgroups: BTreeMap<(&str, Vec<String>), (u8, u8)> = BTreeMap::new();
     for (cell, row) in cells.iter().filter(|(cell, row)| {
         is_person_name(row.candidate) && (parse_yes_no(cell).is_none() || *cell == "1")
     }) {
         let seats = row.winning.seats.or(row.winning.marks).unwrap_or(1);
-        let (people, _) = groups.entry((row.contest, key(cell))).or_insert((0, seats));
+        let (people, _) = subgroups
+            .entry((row.contest, key(cell)))
+            .or_insert((0, seats));
         *people = people.saturating_add(1);
     }
-    let races = groups
+    let races = subgroups
         .into_iter()
         .filter(|(_, (people, seats))| people > seats);
     let races: Vec<&str> = races.map(|((contest, _), _)| contest).collect();
-    let repeated = races
+    let divided = races
         .chunk_by(|one, other| one == other)
         .filter_map(|it| it.get(1).copied());
-    repeated.collect()
+    divided.collect()
 }
 
 /// Warnings about the lines of these contests that may not be people.
-pub fn other_lines(contests: &[&[String]]) -> Vec<String> {
+pub fn doubtful_line_warnings(contests: &[&[String]]) -> Vec<String> {
     let races = || contests.iter().filter(|names| !is_question(names));
     let has_full_names = races()
         .flat_map(|it| *it)
@@ -198,13 +199,13 @@ pub fn other_lines(contests: &[&[String]]) -> Vec<String> {
             .first()
             .is_some_and(|word| word.starts_with("abst"))
     });
-    let doubtful = quote_names(lines.filter(is_doubtful).map(String::as_str)).map(|names| {
+    let name_warning = quote_names(lines.filter(is_doubtful).map(String::as_str)).map(|names| {
         format!(
             "each of these lines counts as one candidate, who can win: {names}; if one stands for many names, call it \
              `Write-ins`; if it must never win, call it `Abstain` or delete it"
         )
     });
-    let joined = races().filter_map(|names| {
+    let merge_warnings = races().filter_map(|names| {
         let write_ins: Vec<&str> = names
             .iter()
             .map(String::as_str)
@@ -213,9 +214,9 @@ pub fn other_lines(contests: &[&[String]]) -> Vec<String> {
         let write_ins = quote_names(write_ins.iter().copied()).filter(|_| write_ins.len() > 1)?;
         Some(format!("{write_ins} become one line for write-ins"))
     });
-    doubtful
+    name_warning
         .into_iter()
-        .chain(joined.collect::<BTreeSet<_>>())
+        .chain(merge_warnings.collect::<BTreeSet<_>>())
         .collect()
 }
 

@@ -13,24 +13,24 @@ use super::profile::Profile;
 impl Columns {
     /// The columns that a person chose, and the likeliest ones for the rest. The error says what is wrong
     /// with a choice.
-    pub fn guess(table: &Table, night: Night, chosen: &[Choice]) -> Result<Self, String> {
-        let useless = chosen
+    pub fn guess(table: &Table, night: Night, overrides: &[Choice]) -> Result<Self, String> {
+        let unused_choice = overrides
             .iter()
             .find(|choice| choice.kind != Contests && !night.columns().contains(&choice.kind));
-        if let Some(choice) = useless {
+        if let Some(choice) = unused_choice {
             let (night, kind) = (night.as_str(), choice.kind);
             return Err(format!(
                 "a night of the kind `{night}` has no use for `{kind}`"
             ));
         }
-        Self::among(&[night.columns(), &[Contests]].concat(), table, chosen)
+        Self::among(&[night.columns(), &[Contests]].concat(), table, overrides)
     }
 
     /// A warning if the guessed column of the voters may be the wrong one.
     pub fn doubt_about_voters(&self, table: &Table) -> Option<String> {
         let profiles = Profile::all(table);
         let voters = profiles.get(self.place(Voters)?)?;
-        let numbers = || {
+        let number_columns = || {
             profiles
                 .iter()
                 .filter(|it| !self.uses(it.index) && it.sum().is_some())
@@ -42,16 +42,19 @@ impl Columns {
                 it.sum().unwrap_or(0)
             )
         };
-        let others: Vec<String> = numbers()
+        let other_columns: Vec<String> = number_columns()
             .filter(|it| it.may_count_voters())
             .map(describe)
             .collect();
-        let doubt = match others.len() {
-            0 if voters.mentions_only("total") && numbers().count() > 1 => {
+        let doubt = match other_columns.len() {
+            0 if voters.mentions_only("total") && number_columns().count() > 1 => {
                 "it may have the votes cast".to_owned()
             }
             0 => return None,
-            _ => format!("{} could have them too", caucus::listed(&others, "or")),
+            _ => format!(
+                "{} could have them too",
+                caucus::listed(&other_columns, "or")
+            ),
         };
         Some(format!(
             "the voters are read from {}, but {doubt}; with too few voters, an outcome is called too early; choose with \
@@ -61,23 +64,27 @@ impl Columns {
     }
 
     /// As [`Self::guess`], for a list with columns of these kinds.
-    pub fn among(kinds: &[ColumnKind], table: &Table, chosen: &[Choice]) -> Result<Self, String> {
-        let is_unchosen = |kind: &ColumnKind| chosen.iter().all(|choice| choice.kind != *kind);
+    pub fn among(
+        kinds: &[ColumnKind],
+        table: &Table,
+        overrides: &[Choice],
+    ) -> Result<Self, String> {
+        let is_open = |kind: &ColumnKind| overrides.iter().all(|choice| choice.kind != *kind);
         let mut guess = Guess {
             table,
             profiles: &Profile::all(table),
-            unchosen: kinds.iter().copied().filter(is_unchosen).collect(),
-            columns: Self::chosen(table, chosen)?,
+            open_kinds: kinds.iter().copied().filter(is_open).collect(),
+            columns: Self::from_choices(table, overrides)?,
         };
         guess.reserve_contests();
-        guess.by_names();
-        guess.first_names();
+        guess.guess_by_headings();
+        guess.guess_first_names();
         guess.prefer_name_to_ward();
-        guess.by_values();
-        guess.by_local_names();
+        guess.guess_by_values();
+        guess.guess_by_regional_names();
         // A list of chairs may have several rows for a precinct, so its repeats prove less.
         guess.resolve_repeats(!kinds.contains(&Phone));
-        guess.by_local_county();
+        guess.guess_regional_county();
         Ok(guess.columns)
     }
 }
@@ -86,27 +93,31 @@ struct Guess<'a> {
     table: &'a Table,
     profiles: &'a [Profile<'a>],
     /// The kinds that no person has chosen.
-    unchosen: Vec<ColumnKind>,
+    open_kinds: Vec<ColumnKind>,
     columns: Columns,
 }
 
 impl<'a> Guess<'a> {
     /// Takes every column with such a name before other kinds can, because a lost one changes what chairs are asked.
     fn reserve_contests(&mut self) {
-        let named = self.unused().filter(|it| it.fit(Contests).is_some());
-        let indexes: Vec<usize> = named.map(|column| column.index).collect();
+        let matches = self
+            .unused_columns()
+            .filter(|it| it.fit(Contests).is_some());
+        let indexes: Vec<usize> = matches.map(|column| column.index).collect();
         if !indexes.is_empty()
-            && let Some(columns) = self.with_columns(Contests, indexes)
+            && let Some(columns) = self.try_columns(Contests, indexes)
         {
             self.columns = columns;
         }
     }
 
-    fn by_names(&mut self) {
+    fn guess_by_headings(&mut self) {
         let mut fits = Vec::new();
-        for kind in &self.unchosen {
-            let all = self.profiles.iter();
-            fits.extend(all.filter_map(|column| Some((column.fit(*kind)?, column.index, *kind))));
+        for kind in &self.open_kinds {
+            let profiles = self.profiles.iter();
+            fits.extend(
+                profiles.filter_map(|column| Some((column.fit(*kind)?, column.index, *kind))),
+            );
         }
         fits.sort_unstable();
         for (_, index, kind) in fits {
@@ -117,12 +128,12 @@ impl<'a> Guess<'a> {
     }
 
     /// Beside the chairs' surnames, a column `Name` has their first names, if another column has the precincts.
-    fn first_names(&mut self) {
-        let has_precincts =
-            self.column_for(Id).is_some() || self.unused().any(|it| it.has_local_name(Name));
-        let is_unchosen = self.unchosen.contains(&Name) && self.unchosen.contains(&Chair);
+    fn guess_first_names(&mut self) {
+        let has_precincts = self.column_for(Id).is_some()
+            || self.unused_columns().any(|it| it.has_regional_name(Name));
+        let is_open = self.open_kinds.contains(&Name) && self.open_kinds.contains(&Chair);
         if has_precincts
-            && is_unchosen
+            && is_open
             && self.column_for(Surname).is_some()
             && self.column_for(Chair).is_none()
             && let Some(name) = self
@@ -136,16 +147,16 @@ impl<'a> Guess<'a> {
     /// A column with the numbers of wards names no precincts if they repeat, and another column has names.
     fn prefer_name_to_ward(&mut self) {
         let is_ward = |it: &Profile<'_>| {
-            it.is_area() && !it.has_names() && it.distinct < self.table.rows().count()
+            it.is_area() && !it.has_names() && it.distinct_count < self.table.rows().count()
         };
-        if self.column_for(Name).is_some_and(is_ward) && !self.unchosen.contains(&Chair) {
+        if self.column_for(Name).is_some_and(is_ward) && !self.open_kinds.contains(&Chair) {
             self.assign_first(Name, |it| {
                 it.mentions("name nombre") && it.mentions_only("name nombre") && it.has_names()
             });
         }
     }
 
-    fn by_values(&mut self) {
+    fn guess_by_values(&mut self) {
         // Without a header the first row may be one with unknown names, so a person must look at it.
         if self.column_for(self.columns.key()).is_none() && self.table.has_header() {
             self.assign_first(Name, |column| column.has_names() && column.is_building());
@@ -154,8 +165,8 @@ impl<'a> Guess<'a> {
         if self.column_for(Phone).is_none() {
             self.assign_first(Phone, Profile::has_phones);
         }
-        let last = self.columns.place(Name).max(self.columns.place(Id));
-        let is_before = |column: &Profile<'_>| Some(column.index) < last;
+        let key_column = self.columns.place(Name).max(self.columns.place(Id));
+        let is_before = |column: &Profile<'_>| Some(column.index) < key_column;
         // A town after the precinct is part of its address.
         let is_postal =
             |county: &Profile<'_>| county.mentions("city town ciudad") && !is_before(county);
@@ -171,21 +182,23 @@ impl<'a> Guess<'a> {
         }
     }
 
-    fn by_local_names(&mut self) {
+    fn guess_by_regional_names(&mut self) {
         if self.column_for(self.columns.key()).is_some() {
             return;
         }
-        self.assign_first(Name, |column| column.has_local_name(Name));
+        self.assign_first(Name, |column| column.has_regional_name(Name));
         if self.column_for(Name).is_some() && self.column_for(County).is_none() {
-            self.assign_first(County, |column| column.has_local_name(County));
+            self.assign_first(County, |column| column.has_regional_name(County));
         }
     }
 
     /// Takes a column such as `CO` for the county, if that tells precincts apart.
-    fn by_local_county(&mut self) {
-        let column = self.unused().find(|it| it.has_local_name(County));
+    fn guess_regional_county(&mut self) {
+        let column = self
+            .unused_columns()
+            .find(|it| it.has_regional_name(County));
         if self.column_for(County).is_none()
-            && let Some(columns) = column.and_then(|it| self.with_columns(County, vec![it.index]))
+            && let Some(columns) = column.and_then(|it| self.try_columns(County, vec![it.index]))
             && columns.repeats(self.table) < self.columns.repeats(self.table)
         {
             self.columns = columns;
@@ -200,21 +213,22 @@ impl<'a> Guess<'a> {
         }
         // Several wards may meet in one building.
         let ward = self
-            .unused()
+            .unused_columns()
             .find(|it| it.is_area() && it.fit(Name).is_some() && it.has_names());
         let mut revisions =
-            Vec::from_iter(ward.and_then(|ward| self.with_columns(Name, vec![ward.index])));
+            Vec::from_iter(ward.and_then(|ward| self.try_columns(Name, vec![ward.index])));
         revisions.extend(self.with_first_column());
         revisions.extend(self.with_areas());
         revisions.extend(self.without_id());
         if has_one_row_each && self.columns.repeats_too_often(self.table) {
             revisions.extend(self.with_other_columns());
         }
-        let counted = revisions
+        let scored = revisions
             .into_iter()
             .map(|columns| (columns.repeats(self.table), columns));
-        if let Some((remaining, columns)) = counted.min_by_key(|(remaining, _)| *remaining)
-            && (remaining.saturating_mul(2) < repeats || !has_one_row_each && remaining < repeats)
+        if let Some((repeats_left, columns)) = scored.min_by_key(|(repeats_left, _)| *repeats_left)
+            && (repeats_left.saturating_mul(2) < repeats
+                || !has_one_row_each && repeats_left < repeats)
         {
             self.columns = columns;
         }
@@ -222,14 +236,14 @@ impl<'a> Guess<'a> {
 
     /// Results often have the precincts in a first column without a name, and a column `No` that is an answer.
     fn with_first_column(&self) -> Option<Columns> {
-        let first = self
-            .unused()
+        let first_column = self
+            .unused_columns()
             .next()
             .filter(|it| it.index == 0 && it.has_names())?;
         let is_unnamed = self.table.header().first().is_some_and(String::is_empty);
-        let mut columns = self.with_columns(Id, Vec::new())?;
-        columns.set(Name, vec![first.index]);
-        (is_unnamed && self.column_for(Name).is_none() && self.unchosen.contains(&Name))
+        let mut columns = self.try_columns(Id, Vec::new())?;
+        columns.set(Name, vec![first_column.index]);
+        (is_unnamed && self.column_for(Name).is_none() && self.open_kinds.contains(&Name))
             .then_some(columns)
     }
 
@@ -240,7 +254,7 @@ impl<'a> Guess<'a> {
             return Vec::new();
         };
         let areas = self
-            .unused()
+            .unused_columns()
             .filter(|it| it.is_area() && (it.index < key_index || it.mentions("ward")));
         // `Ward` passes for the name if the precinct has only a number.
         let ward = self
@@ -257,29 +271,29 @@ impl<'a> Guess<'a> {
             keys.extend(inner.map(|inner| vec![*outer, *inner, key_index]));
         }
         keys.into_iter()
-            .filter_map(|indexes| self.with_columns(kind, indexes))
+            .filter_map(|indexes| self.try_columns(kind, indexes))
             .collect()
     }
 
     /// A column `Code` that changes only with the county has the county's code.
     fn without_id(&self) -> Option<Columns> {
         let (id, county) = (self.column_for(Id)?, self.column_for(County)?);
-        let counties = self.with_columns(Id, vec![county.index])?;
+        let counties = self.try_columns(Id, vec![county.index])?;
         let is_of_county = !id.mentions("precinct pct")
             && counties.repeats(self.table) == self.columns.repeats(self.table);
-        self.with_columns(Id, Vec::new())
+        self.try_columns(Id, Vec::new())
             .filter(|_| is_of_county && self.column_for(Name).is_some())
     }
 
     /// Other counties, other ids or none, and other names.
     fn with_other_columns(&self) -> Vec<Columns> {
         let counties = self
-            .unused()
+            .unused_columns()
             .filter(|it| self.column_for(County).is_none() && it.has_blocks())
             .filter(|it| !it.mentions("candidate choice office contest race"));
         let counties = counties.map(|column| (County, vec![column.index]));
         let no_id = self.column_for(Name).map(|_| (Id, Vec::new()));
-        let keys = self.unused().filter(|it| {
+        let keys = self.unused_columns().filter(|it| {
             it.fit(Id).is_some() || it.mentions("precinct pct") && it.fit(Name).is_some()
         });
         let keys = keys
@@ -297,19 +311,19 @@ impl<'a> Guess<'a> {
             .chain(keys.take(MAX_TRIED_COLUMNS))
             .chain(no_id);
         changes
-            .filter_map(|(kind, indexes)| self.with_columns(kind, indexes))
+            .filter_map(|(kind, indexes)| self.try_columns(kind, indexes))
             .collect()
     }
 
-    fn with_columns(&self, kind: ColumnKind, indexes: Vec<usize>) -> Option<Columns> {
+    fn try_columns(&self, kind: ColumnKind, indexes: Vec<usize>) -> Option<Columns> {
         let mut columns = self.columns.clone();
         columns.set(kind, indexes);
-        self.unchosen.contains(&kind).then_some(columns)
+        self.open_kinds.contains(&kind).then_some(columns)
     }
 
     fn assign_first(&mut self, kind: ColumnKind, fits: impl Fn(&Profile<'a>) -> bool) {
-        let column = self.unused().find(|column| fits(column));
-        if let Some(columns) = column.and_then(|column| self.with_columns(kind, vec![column.index]))
+        let column = self.unused_columns().find(|column| fits(column));
+        if let Some(columns) = column.and_then(|column| self.try_columns(kind, vec![column.index]))
         {
             self.columns = columns;
         }
@@ -319,7 +333,7 @@ impl<'a> Guess<'a> {
         self.profiles.get(self.columns.place(kind)?)
     }
 
-    fn unused(&self) -> impl Iterator<Item = &'a Profile<'a>> {
+    fn unused_columns(&self) -> impl Iterator<Item = &'a Profile<'a>> {
         self.profiles
             .iter()
             .filter(|column| !self.columns.uses(column.index))

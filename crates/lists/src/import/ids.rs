@@ -21,26 +21,26 @@ const FILLER_WORDS: [&str; 5] = ["precinct", "precincts", "pct", "prec", "recint
 
 /// The id of every precinct, in the order of the list.
 pub(super) fn ids(precincts: &[Precinct]) -> Result<Vec<UnitId>, Vec<Problem>> {
-    let as_written = precincts.iter().map(|precinct| code_as_id(&precinct.code));
-    let as_written: Option<Vec<UnitId>> = as_written.collect();
-    if let Some(ids) = as_written
-        && duplicates(precincts, &ids).is_empty()
+    let code_ids = precincts.iter().map(|precinct| code_as_id(&precinct.code));
+    let code_ids: Option<Vec<UnitId>> = code_ids.collect();
+    if let Some(ids) = code_ids
+        && find_duplicates(precincts, &ids).is_empty()
     {
         return Ok(ids);
     }
     let mut problems = Vec::new();
     let mut ids = Vec::new();
-    let generated: Vec<Option<UnitId>> = precincts.iter().map(generate_id).collect();
+    let made_ids: Vec<Option<UnitId>> = precincts.iter().map(generate_id).collect();
     let mut ids_seen = BTreeSet::new();
-    let shared: BTreeSet<&UnitId> = generated
+    let clashing_ids: BTreeSet<&UnitId> = made_ids
         .iter()
         .flatten()
         .filter(|id| !ids_seen.insert(*id))
         .collect();
-    for (precinct, id) in precincts.iter().zip(&generated) {
+    for (precinct, id) in precincts.iter().zip(&made_ids) {
         match id
             .clone()
-            .filter(|id| !shared.contains(id))
+            .filter(|id| !clashing_ids.contains(id))
             .or_else(|| hashed_id(precinct))
         {
             Some(id) => ids.push(id),
@@ -54,7 +54,7 @@ pub(super) fn ids(precincts: &[Precinct]) -> Result<Vec<UnitId>, Vec<Problem>> {
         }
     }
     if problems.is_empty() {
-        problems = duplicates(precincts, &ids);
+        problems = find_duplicates(precincts, &ids);
     }
     if problems.is_empty() {
         Ok(ids)
@@ -124,12 +124,16 @@ pub(super) fn hashed_id(precinct: &Precinct) -> Option<UnitId> {
 pub(super) fn non_latin_id(prefix: &str, words: &[String]) -> Option<String> {
     let hash = merkle::sha256(words.join("-").as_bytes());
     let number = u64::from_be_bytes(*hash.as_bytes().first_chunk()?) % 10_000_000_000;
-    let latin = words
+    let latin_words = words
         .iter()
         .map(String::as_str)
         .filter(|word| word.is_ascii());
-    let latin: Vec<&str> = std::iter::once(prefix).chain(latin).collect();
-    let start: String = latin.join("-").chars().take(MAX_ID_LENGTH / 2).collect();
+    let latin_words: Vec<&str> = std::iter::once(prefix).chain(latin_words).collect();
+    let start: String = latin_words
+        .join("-")
+        .chars()
+        .take(MAX_ID_LENGTH / 2)
+        .collect();
     (!words.is_empty()).then(|| format!("{}-{number:010}", start.trim_end_matches('-')))
 }
 
@@ -176,23 +180,23 @@ pub(super) fn short_id(words: &[String]) -> String {
         });
         words.collect::<Vec<_>>().join("-")
     };
-    let legible = (MIN_WORD_LETTERS..=MAX_ID_LENGTH).rev().map(abbreviate);
-    let all = (1..=MAX_ID_LENGTH).rev().map(abbreviate);
-    let mut fitting = legible
+    let legible_ids = (MIN_WORD_LETTERS..=MAX_ID_LENGTH).rev().map(abbreviate);
+    let any_ids = (1..=MAX_ID_LENGTH).rev().map(abbreviate);
+    let mut short_ids = legible_ids
         .filter(|id| id.len() <= MAX_ID_LENGTH)
-        .chain(all.filter(|id| id.len() <= TOKEN_MAX));
-    fitting.next().unwrap_or_else(|| abbreviate(1))
+        .chain(any_ids.filter(|id| id.len() <= TOKEN_MAX));
+    short_ids.next().unwrap_or_else(|| abbreviate(1))
 }
 
 /// Finds precincts with the id of another one. Ids that differ only in capitals count as equal, because
 /// people would confuse them on the telephone.
-fn duplicates(precincts: &[Precinct], ids: &[UnitId]) -> Vec<Problem> {
-    let mut first: BTreeMap<String, &Precinct> = BTreeMap::new();
+fn find_duplicates(precincts: &[Precinct], ids: &[UnitId]) -> Vec<Problem> {
+    let mut first_by_id: BTreeMap<String, &Precinct> = BTreeMap::new();
     let mut problems = Vec::new();
     for (precinct, id) in precincts.iter().zip(ids) {
         let id = id.as_str().to_lowercase();
-        let Some(earlier) = first.get(&id) else {
-            first.insert(id, precinct);
+        let Some(earlier) = first_by_id.get(&id) else {
+            first_by_id.insert(id, precinct);
             continue;
         };
         let line = earlier.line;

@@ -15,10 +15,10 @@ use super::precinct::Precinct;
 use super::profile::has_word;
 
 /// Words in the name of a column of candidates.
-const CANDIDATE: &str = "candidate candidato choice";
+const CANDIDATE_WORDS: &str = "candidate candidato choice";
 
 /// Words in the names of the other columns that say which result a row has.
-const RESULT: &str = "office contest race party mode method type";
+const RESULT_WORDS: &str = "office contest race party mode method type";
 
 /// How the voters or delegates in the rows of one precinct are counted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
@@ -31,26 +31,26 @@ pub enum JoinRows {
 }
 
 /// The columns in which the rows of one precinct differ.
-pub(super) struct PartColumns {
+pub(super) struct SubrowColumns {
     /// Those that say which result a row has. Empty if the list has no column of candidates.
     results: Vec<usize>,
     splits: Vec<usize>,
 }
 
-impl PartColumns {
+impl SubrowColumns {
     pub(super) fn new(table: &Table) -> Self {
         let (mut results, mut splits, mut has_candidates) = (Vec::new(), Vec::new(), false);
         for (index, name) in table.header().iter().enumerate() {
             let header = header_words(name);
             let mentions = |keywords| text::has_any(&header, keywords);
             let is_candidate =
-                mentions(CANDIDATE) && table.rows().any(|row| has_word(row.cell(index)));
+                mentions(CANDIDATE_WORDS) && table.rows().any(|row| has_word(row.cell(index)));
             has_candidates |= is_candidate;
             // A district after the office is the office's. Before it, it may number its precincts anew.
             if mentions("split") {
                 splits.push(index);
             } else if is_candidate
-                || mentions(RESULT)
+                || mentions(RESULT_WORDS)
                 || !results.is_empty() && mentions("district")
             {
                 results.push(index);
@@ -71,55 +71,60 @@ impl PartColumns {
 }
 
 /// The rows of a list, grouped by their county, code and name.
-pub(super) struct RowGroups<'a> {
+pub(super) struct RowsByPrecinct<'a> {
     rows: Vec<Row<'a>>,
     width: usize,
-    columns: PartColumns,
-    groups: Vec<Vec<&'a Precinct>>,
+    columns: SubrowColumns,
+    row_sets: Vec<Vec<&'a Precinct>>,
 }
 
-impl<'a> RowGroups<'a> {
+impl<'a> RowsByPrecinct<'a> {
     pub(super) fn new(table: &'a Table, precincts: &'a [Precinct]) -> Self {
-        let mut group_indexes = BTreeMap::new();
-        let mut groups: Vec<Vec<&Precinct>> = Vec::new();
-        for part in precincts {
-            let key = [&part.county, &part.code, &part.name].map(|text| text.to_lowercase());
-            let index = *group_indexes.entry(key).or_insert(groups.len());
-            match groups.get_mut(index) {
-                Some(group) => group.push(part),
-                None => groups.push(vec![part]),
+        let mut set_indexes = BTreeMap::new();
+        let mut row_sets: Vec<Vec<&Precinct>> = Vec::new();
+        for subrow in precincts {
+            let key = [&subrow.county, &subrow.code, &subrow.name].map(|text| text.to_lowercase());
+            let index = *set_indexes.entry(key).or_insert(row_sets.len());
+            match row_sets.get_mut(index) {
+                Some(row_set) => row_set.push(subrow),
+                None => row_sets.push(vec![subrow]),
             }
         }
         Self {
             rows: table.rows().collect(),
             width: table.header().len(),
-            columns: PartColumns::new(table),
-            groups,
+            columns: SubrowColumns::new(table),
+            row_sets,
         }
     }
 
     /// Whether the list shows that each group is one precinct, and leaves no doubt about its number.
-    pub(super) fn are_precincts(&self) -> bool {
+    pub(super) fn can_join(&self) -> bool {
         let are_splits = !self.columns.splits.is_empty()
             && !self.has_several_districts()
-            && self.repeated().flatten().all(|part| part.size.is_none());
+            && self
+                .multi_row_sets()
+                .flatten()
+                .all(|subrow| subrow.size.is_none());
         // Two precincts with one name would have the same candidates.
-        let has_each_result_once = |group: &Vec<&'a Precinct>| {
+        let has_each_result_once = |row_set: &Vec<&'a Precinct>| {
             let mut results_seen = BTreeSet::new();
-            let mut rows = group.iter().filter_map(|part| self.rows.get(part.row));
+            let mut rows = row_set
+                .iter()
+                .filter_map(|subrow| self.rows.get(subrow.row));
             rows.all(|row| results_seen.insert(self.columns.cells(*row)))
-                && repeated_size(group).is_ok()
+                && repeated_size(row_set).is_ok()
         };
         let are_results = !self.columns.results.is_empty()
-            && self.repeated().count().saturating_mul(2) >= self.groups.len()
-            && self.repeated().all(has_each_result_once);
+            && self.multi_row_sets().count().saturating_mul(2) >= self.row_sets.len()
+            && self.multi_row_sets().all(has_each_result_once);
         are_splits || are_results
     }
 
     /// Whether the rows of some precinct differ in their district. The column then has no districts of precincts.
     pub(super) fn has_several_districts(&self) -> bool {
-        self.repeated().any(|group| {
-            let mut pairs = group.iter().zip(group.iter().skip(1));
+        self.multi_row_sets().any(|row_set| {
+            let mut pairs = row_set.iter().zip(row_set.iter().skip(1));
             pairs.any(|(one, next)| one.district != next.district)
         })
     }
@@ -128,21 +133,21 @@ impl<'a> RowGroups<'a> {
     pub(super) fn join(&self, mode: JoinRows, problems: &mut Vec<Problem>) -> Vec<Precinct> {
         let has_several_districts = self.has_several_districts();
         let mut precincts = Vec::new();
-        for group in &self.groups {
-            let Some(mut precinct) = group.first().copied().cloned() else {
+        for row_set in &self.row_sets {
+            let Some(mut precinct) = row_set.first().copied().cloned() else {
                 continue;
             };
             match mode {
-                JoinRows::Add => precinct.size = self.summed_size(group),
-                JoinRows::Once => match repeated_size(group) {
+                JoinRows::Add => precinct.size = self.summed_size(row_set),
+                JoinRows::Once => match repeated_size(row_set) {
                     Ok(size) => precinct.size = size,
                     Err(problem) => problems.push(problem),
                 },
             }
-            for part in group.iter().skip(1) {
-                precinct.contests.extend([";", part.contests.as_str()]);
-                precinct.convention = precinct.convention.or(part.convention);
-                precinct.state_delegates = precinct.state_delegates.or(part.state_delegates);
+            for subrow in row_set.iter().skip(1) {
+                precinct.contests.extend([";", subrow.contests.as_str()]);
+                precinct.convention = precinct.convention.or(subrow.convention);
+                precinct.state_delegates = precinct.state_delegates.or(subrow.state_delegates);
             }
             if has_several_districts {
                 precinct.district.clear();
@@ -153,10 +158,10 @@ impl<'a> RowGroups<'a> {
     }
 
     /// Adds up the parts. Results repeat them for each candidate, and a row with their total repeats them too.
-    fn summed_size(&self, group: &[&Precinct]) -> Option<u64> {
+    fn summed_size(&self, row_set: &[&Precinct]) -> Option<u64> {
         let mut sums: BTreeMap<(bool, Vec<&str>), u64> = BTreeMap::new();
-        for part in group {
-            if let (Some(size), Some(row)) = (part.size, self.rows.get(part.row)) {
+        for subrow in row_set {
+            if let (Some(size), Some(row)) = (subrow.size, self.rows.get(subrow.row)) {
                 let is_total =
                     (0..self.width).any(|index| is_sum_label(&words(row.cell(index)), |_| false));
                 let result = self.columns.results.iter().map(|index| row.cell(*index));
@@ -167,24 +172,26 @@ impl<'a> RowGroups<'a> {
         sums.into_values().max()
     }
 
-    fn repeated(&self) -> impl Iterator<Item = &Vec<&'a Precinct>> {
-        self.groups.iter().filter(|group| group.len() > 1)
+    fn multi_row_sets(&self) -> impl Iterator<Item = &Vec<&'a Precinct>> {
+        self.row_sets.iter().filter(|row_set| row_set.len() > 1)
     }
 }
 
 /// The number that the rows of one precinct repeat. Rows without a number are ignored.
-fn repeated_size(group: &[&Precinct]) -> Result<Option<u64>, Problem> {
-    let mut sizes = group.iter().filter_map(|part| Some((part.size?, *part)));
-    let Some((size, first)) = sizes.next() else {
+fn repeated_size(row_set: &[&Precinct]) -> Result<Option<u64>, Problem> {
+    let mut sizes = row_set
+        .iter()
+        .filter_map(|subrow| Some((subrow.size?, *subrow)));
+    let Some((size, first_row)) = sizes.next() else {
         return Ok(None);
     };
-    let Some((other, part)) = sizes.find(|(other, _)| *other != size) else {
+    let Some((other_size, subrow)) = sizes.find(|(other_size, _)| *other_size != size) else {
         return Ok(Some(size));
     };
     let what = format!(
-        "`{}` has {other} here and {size} in line {}; correct one number, or give --join-rows add if each line has the \
+        "`{}` has {other_size} here and {size} in line {}; correct one number, or give --join-rows add if each line has the \
          number of a part",
-        part.name, first.line
+        subrow.name, first_row.line
     );
-    Err(Problem::new(part.line, what))
+    Err(Problem::new(subrow.line, what))
 }

@@ -14,24 +14,24 @@ use super::unit_index::UnitIndex;
 /// A new one never gets the id of an earlier one, because cards with that id may exist.
 pub(super) fn kept_ids(
     precincts: &[Precinct],
-    earlier: &Roster,
+    previous: &Roster,
 ) -> Result<Vec<UnitId>, Vec<Problem>> {
-    let fresh = ids(precincts)?;
-    let earlier_ids = match_earlier_ids(precincts, &UnitIndex::new(earlier));
+    let fresh_id = ids(precincts)?;
+    let earlier_ids = match_earlier_ids(precincts, &UnitIndex::new(previous));
     let has_codes = precincts
         .iter()
         .zip(&earlier_ids)
         .any(|(precinct, id)| id.is_some_and(|id| id.as_str() == precinct.code));
-    let mut used_ids: BTreeSet<String> = earlier
+    let mut used_ids: BTreeSet<String> = previous
         .units()
         .map(|unit| unit.id.as_str().to_lowercase())
         .collect();
-    let mut new_id = |precinct: &Precinct, fresh| {
+    let mut new_id = |precinct: &Precinct, fresh_id| {
         let code = code_as_id(&precinct.code).filter(|_| has_codes);
         let mut ids = [
             code,
             generate_id(precinct),
-            Some(fresh),
+            Some(fresh_id),
             hashed_id(precinct),
         ]
         .into_iter()
@@ -41,11 +41,11 @@ pub(super) fn kept_ids(
             vec![Problem::new(precinct.line, what)]
         })
     };
-    let rows = precincts.iter().zip(earlier_ids).zip(fresh);
-    rows.map(|((precinct, earlier_ids), fresh)| {
+    let rows = precincts.iter().zip(earlier_ids).zip(fresh_id);
+    rows.map(|((precinct, earlier_ids), fresh_id)| {
         earlier_ids
             .cloned()
-            .map_or_else(|| new_id(precinct, fresh), Ok)
+            .map_or_else(|| new_id(precinct, fresh_id), Ok)
     })
     .collect()
 }
@@ -66,14 +66,14 @@ fn match_earlier_ids<'a>(
 ) -> Vec<Option<&'a UnitId>> {
     let mut pairs: Vec<(MatchKind, usize, &Unit)> = Vec::new();
     for (row, precinct) in precincts.iter().enumerate() {
-        let named = unit_index.by_name(precinct);
-        if let [unit] = *named {
+        let name_matches = unit_index.by_name(precinct);
+        if let [unit] = *name_matches {
             pairs.push((MatchKind::CountyAndName, row, unit));
         }
         for unit in unit_index.by_id(precinct) {
-            if named.contains(&unit) {
+            if name_matches.contains(&unit) {
                 pairs.push((MatchKind::Everything, row, unit));
-            } else if unit_index.is_in(unit, &precinct.county) {
+            } else if unit_index.in_county(unit, &precinct.county) {
                 pairs.push((MatchKind::CountyAndCode, row, unit));
             } else if words(&unit.name) == words(&precinct.name) {
                 pairs.push((MatchKind::NameAndCode, row, unit));

@@ -6,9 +6,9 @@ use text::{DecimalMark, whole_digits};
 use super::Problem;
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
-use super::joined_rows::{JoinRows, RowGroups};
+use super::joined_rows::{JoinRows, RowsByPrecinct};
 use super::night::Night;
-use super::outline::{OutlinedRow, Role, outline};
+use super::outline::{OutlinedRow, RowKind, outline};
 use super::precinct::Precinct;
 use super::precinct_reader::PrecinctReader;
 use super::sums::{self, SumLine};
@@ -83,15 +83,18 @@ pub fn read_precincts(
 ) -> Result<Reading, Vec<Problem>> {
     let outline = outline(table, columns);
     let (rows, mut problems) = read_rows(table, columns, night, &outline);
-    let (sums, parts) = sums::split(&rows);
-    let groups = RowGroups::new(table, &parts);
-    let join = join.or_else(|| groups.are_precincts().then_some(JoinRows::Once));
-    let precincts = join.map_or_else(|| parts.clone(), |mode| groups.join(mode, &mut problems));
+    let (sums, subrows) = sums::separate(&rows);
+    let row_groups = RowsByPrecinct::new(table, &subrows);
+    let join = join.or_else(|| row_groups.can_join().then_some(JoinRows::Once));
+    let precincts = join.map_or_else(
+        || subrows.clone(),
+        |mode| row_groups.join(mode, &mut problems),
+    );
     for precinct in &precincts {
-        let fault = fault(precinct, columns, &name_fault);
+        let fault = row_fault(precinct, columns, &name_fault);
         problems.extend(fault.map(|what| Problem::new(precinct.line, what)));
     }
-    problems.extend(sums::suspects(&precincts));
+    problems.extend(sums::suspected_sums(&precincts));
     if precincts.is_empty() && problems.is_empty() {
         let line = table.rows().last().map_or(1, Row::line);
         problems.push(Problem::new(
@@ -103,13 +106,13 @@ pub fn read_precincts(
         problems.sort_by_key(|problem| problem.line);
         return Err(problems);
     }
-    let splits = parts.len().saturating_sub(precincts.len());
+    let splits = subrows.len().saturating_sub(precincts.len());
     let named_line = |it: &OutlinedRow<'_>| NamedLine {
         line: it.row.line(),
         text: it.row.unwrapped(it.text),
     };
     let left_out = outline.iter().filter(|it| it.is_left_out());
-    let doubtful = outline.iter().filter(|it| it.role == Role::Doubtful);
+    let doubtful = outline.iter().filter(|it| it.role == RowKind::Doubtful);
     Ok(Reading {
         list: List {
             precincts,
@@ -120,7 +123,7 @@ pub fn read_precincts(
         doubtful: doubtful.map(named_line).collect(),
         headings: heading_use(&outline, columns),
         join: join.filter(|_| splits > 0),
-        has_dropped_districts: join.is_some() && groups.has_several_districts(),
+        has_dropped_districts: join.is_some() && row_groups.has_several_districts(),
     })
 }
 
@@ -133,18 +136,18 @@ fn read_rows(
 ) -> (Vec<Precinct>, Vec<Problem>) {
     let (mut rows, mut problems) = (Vec::new(), Vec::new());
     let reader = PrecinctReader::new(table, columns);
-    for (index, outlined) in outline.iter().enumerate() {
-        let row = outlined.row;
-        if outlined.is_left_out() {
+    for (index, outline_row) in outline.iter().enumerate() {
+        let row = outline_row.row;
+        if outline_row.is_left_out() {
             continue;
         }
-        if let Some(damage) = reader.damage(row) {
+        if let Some(damage) = reader.find_damage(row) {
             problems.push(Problem::new(row.line(), damage));
             continue;
         }
-        let mut precinct = reader.read_outlined(outlined);
+        let mut precinct = reader.read_outlined(outline_row);
         precinct.row = index;
-        match with_numbers(precinct, row, columns, night) {
+        match read_numbers(precinct, row, columns, night) {
             Ok(precinct) => rows.push(precinct),
             Err(problem) => problems.push(problem),
         }
@@ -153,7 +156,7 @@ fn read_rows(
 }
 
 fn heading_use(outline: &[OutlinedRow<'_>], columns: &Columns) -> HeadingUse {
-    let has_headings = outline.iter().any(|row| row.role == Role::Heading);
+    let has_headings = outline.iter().any(|row| row.role == RowKind::Heading);
     if outline.iter().any(|row| !row.county.is_empty()) {
         HeadingUse::Counties
     } else if has_headings && columns.place(ColumnKind::County).is_none() {
@@ -164,7 +167,7 @@ fn heading_use(outline: &[OutlinedRow<'_>], columns: &Columns) -> HeadingUse {
 }
 
 /// Why a row cannot be a precinct, and what to do.
-fn fault(
+fn row_fault(
     precinct: &Precinct,
     columns: &Columns,
     name_fault: impl Fn(&str) -> Option<String>,
@@ -199,7 +202,7 @@ fn fault(
     None
 }
 
-fn with_numbers(
+fn read_numbers(
     mut precinct: Precinct,
     row: Row<'_>,
     columns: &Columns,
@@ -220,15 +223,15 @@ fn with_numbers(
     let contests: Vec<&str> = contests.map(|index| row.cell(*index)).collect();
     Ok(Precinct {
         contests: contests.join(";"),
-        size: number(row, columns, size)?,
-        convention: number(row, columns, ColumnKind::Convention)?,
-        state_delegates: number(row, columns, ColumnKind::StateDelegates)?,
+        size: read_number(row, columns, size)?,
+        convention: read_number(row, columns, ColumnKind::Convention)?,
+        state_delegates: read_number(row, columns, ColumnKind::StateDelegates)?,
         ..precinct
     })
 }
 
 /// A number; `None` if it is not known.
-fn number(row: Row<'_>, columns: &Columns, kind: ColumnKind) -> Result<Option<u64>, Problem> {
+fn read_number(row: Row<'_>, columns: &Columns, kind: ColumnKind) -> Result<Option<u64>, Problem> {
     let text = columns.cell(row, kind);
     if matches!(
         text.to_lowercase().as_str(),

@@ -3,7 +3,7 @@
 use caucus::{ContestId, Group, GroupId, MAX_GROUPS, Rules, SheetId};
 
 use super::candidates::{
-    fit_into, groups, is_blank_ballots, is_no_candidate, is_question, is_write_ins, keep_order,
+    groups, is_blank_ballots, is_no_candidate, is_question, is_write_ins, keep_order, shorten_ids,
 };
 use super::column_kind::ColumnKind;
 use super::contest::{Contest, Sheets};
@@ -44,7 +44,7 @@ pub struct Ballot {
 
 impl Ballot {
     /// A list with a line such as `Under Votes` gets the line for blank ballots in its place.
-    fn for_lines<'n>(&self, mut names: impl Iterator<Item = &'n String>) -> Self {
+    fn with_blank_from<'n>(&self, mut names: impl Iterator<Item = &'n String>) -> Self {
         Self {
             blank: self.blank || names.any(|name| is_blank_ballots(name)),
             ..self.clone()
@@ -145,20 +145,21 @@ impl Night {
             keeps_order: true,
             has_votes_only: form.room().is_empty(),
         };
-        let is_same = |night: &Self| {
+        let makes_same_rules = |night: &Self| {
             let text = if rules.has_contests() {
-                night.form_of_contests(&ballot) + "contest a A\ngroup a A\ncontest b B\ngroup b B\n"
+                night.contests_form_text(&ballot)
+                    + "contest a A\ngroup a A\ncontest b B\ngroup b B\n"
             } else {
-                night.form(&ballot) + "group a A\n"
+                night.form_text(&ballot) + "group a A\n"
             };
             Rules::parse(&text).is_ok_and(|it| it.form() == form && it.award() == rules.award())
         };
-        let night = Self::ALL.into_iter().find(is_same)?;
+        let night = Self::ALL.into_iter().find(makes_same_rules)?;
         Some((night, ballot))
     }
 
     /// The template with the ballot's title and its line for blank ballots. Observers always have such a line.
-    fn form(self, ballot: &Ballot) -> String {
+    fn form_text(self, ballot: &Ballot) -> String {
         let adds_blank = ballot.blank && matches!(self, Self::Vote | Self::EarlyVote);
         let line = |line: &str| match (line.split_once(' '), &ballot.title) {
             (Some(("title", _)), Some(title)) => format!("title {title}\n"),
@@ -176,7 +177,7 @@ impl Night {
 
     /// The form for several contests. A ballot may be blank in one of them, so such ballots are counted for each.
     /// If they are not counted, a contest may have fewer votes than ballots.
-    fn form_of_contests(self, ballot: &Ballot) -> String {
+    fn contests_form_text(self, ballot: &Ballot) -> String {
         let line = |line: &str| {
             if line.starts_with("room rejected ") {
                 "each rejected Blank or rejected ballots\n".to_owned()
@@ -186,7 +187,7 @@ impl Night {
                 format!("{line}\n")
             }
         };
-        self.form(ballot).lines().map(line).collect()
+        self.form_text(ballot).lines().map(line).collect()
     }
 
     /// The rules for these candidates. People at a caucus may be uncommitted, so rules that award delegates
@@ -209,7 +210,7 @@ impl Night {
             ballot.write_ins && takes_write_ins,
             ballot.keeps_order,
         )?;
-        let form = self.form(&ballot.for_lines(candidates.iter()));
+        let form = self.form_text(&ballot.with_blank_from(candidates.iter()));
         let method = winning.method(&form)?;
         if self.awards() && !method.is_plain() {
             return Err(
@@ -230,12 +231,12 @@ impl Night {
         sheets: &Sheets,
         ballot: &Ballot,
     ) -> Result<Rules, String> {
-        let default_ballot = ballot.for_lines(contests.iter().flat_map(|it| &it.candidates));
+        let default_ballot = ballot.with_blank_from(contests.iter().flat_map(|it| &it.candidates));
         let has_blank = |it: &Contest| {
             it.has_blank
                 .unwrap_or(default_ballot.blank || self == Self::Observers)
         };
-        let form = self.form_of_contests(&Ballot {
+        let form = self.contests_form_text(&Ballot {
             blank: contests.iter().any(has_blank),
             ..default_ballot.clone()
         });
@@ -248,7 +249,7 @@ impl Night {
                 winning,
                 ..
             } = contest;
-            let (without, form) = if form.contains("\neach rejected ") && !has_blank(contest) {
+            let (omit_line, form) = if form.contains("\neach rejected ") && !has_blank(contest) {
                 ("without rejected\n", form.replace("\neach rejected ", "\n"))
             } else {
                 ("", form.clone())
@@ -261,12 +262,12 @@ impl Night {
                     "`{name}` has more than {MAX_GROUPS} candidates with its write-ins"
                 ));
             }
-            fit_into(*id, &mut groups)?;
+            shorten_ids(*id, &mut groups)?;
             let method = winning
                 .method(&form)
                 .map_err(|what| format!("in `{name}`, {what}"))?;
             lines.push(format!(
-                "contest {id} {name}\n{without}{method}{}",
+                "contest {id} {name}\n{omit_line}{method}{}",
                 group_lines(groups)
             ));
         }
@@ -301,10 +302,10 @@ impl Night {
             names.partition(|name| has_write_ins && is_write_ins(name));
         let mut groups = groups(&people)?;
         if self.awards() && groups.iter().all(|group| group.id.as_str() != UNCOMMITTED) {
-            groups.push(group(UNCOMMITTED, "Uncommitted")?);
+            groups.push(new_group(UNCOMMITTED, "Uncommitted")?);
         }
         if has_write_ins {
-            groups.push(group(
+            groups.push(new_group(
                 "write-ins",
                 write_ins.first().map_or("Write-ins", String::as_str),
             )?);
@@ -319,20 +320,21 @@ impl Night {
 
 /// Split contests stand in brackets, and neighbouring districts of one office in the same pair.
 fn sheet_line(sheet: &SheetId, ids: &[ContestId], contests: &[Contest]) -> String {
-    let split = |id: &ContestId| {
+    let split_contest = |id: &ContestId| {
         contests
             .iter()
             .find(|it| it.id == *id && it.split_on.contains(sheet))
     };
-    let office = |id: &ContestId| Some(District::of_contest(&split(id)?.name)?.office);
-    let runs = ids.chunk_by(|one, other| office(one).is_some() && office(one) == office(other));
-    let words = runs.map(|run| {
+    let office = |id: &ContestId| Some(District::from_name(&split_contest(id)?.name)?.office);
+    let office_runs =
+        ids.chunk_by(|one, other| office(one).is_some() && office(one) == office(other));
+    let words = office_runs.map(|run| {
         let words = run
             .iter()
             .map(ContestId::as_str)
             .collect::<Vec<_>>()
             .join(" ");
-        if run.iter().any(|id| split(id).is_some()) {
+        if run.iter().any(|id| split_contest(id).is_some()) {
             format!("({words})")
         } else {
             words
@@ -347,7 +349,7 @@ fn group_lines(mut groups: Vec<Group>) -> String {
     groups.iter().map(line).collect::<Vec<_>>().concat()
 }
 
-fn group(id: &str, name: &str) -> Result<Group, String> {
+fn new_group(id: &str, name: &str) -> Result<Group, String> {
     let id = GroupId::parse(id).map_err(|error| error.to_string())?;
     let name = name.to_owned();
     Ok(Group { id, name })

@@ -14,11 +14,11 @@ use super::profile::has_word;
 use super::wording::{Wording, begins_as_note, is_sentence};
 
 /// If rows usually have this many values, a precinct with only a name is rare.
-const MIN_WIDE_VALUES: usize = 3;
+const MIN_WIDE_ROW: usize = 3;
 
 /// What a row is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Role {
+pub(super) enum RowKind {
     /// A precinct, or a sum of precincts.
     Precinct,
     /// It is read as a precinct, but may be a heading or a note.
@@ -32,14 +32,14 @@ pub(super) enum Role {
 /// A row with its role.
 pub(super) struct OutlinedRow<'a> {
     pub(super) row: Row<'a>,
-    pub(super) role: Role,
+    pub(super) role: RowKind,
     /// Its first value.
     pub(super) text: &'a str,
     /// The county in the heading above it; empty if the headings do not give the counties.
     pub(super) county: &'a str,
     /// The column of its first value.
     column: usize,
-    values: usize,
+    value_count: usize,
 }
 
 /// Every row of the table, in its order.
@@ -51,13 +51,13 @@ pub(super) fn outline<'a>(table: &'a Table, columns: &Columns) -> Vec<OutlinedRo
     let is_same_sheet = |one: &OutlinedRow<'a>, next: &OutlinedRow<'a>| {
         sheet.is_none_or(|column| one.row.cell(column) == next.row.cell(column))
     };
-    let parts = rows.chunk_by(is_same_sheet);
-    let headings: BTreeSet<Wording> = parts.flat_map(|part| layout.headings(part)).collect();
+    let sheet_rows = rows.chunk_by(is_same_sheet);
+    let headings: BTreeSet<Wording> = sheet_rows.flat_map(|part| layout.headings(part)).collect();
     for part in rows.chunk_by_mut(is_same_sheet) {
-        let footer = layout.footer(part);
+        let footer_start = layout.footer_start(part);
         for (index, row) in part.iter_mut().enumerate() {
-            if row.role == Role::Precinct && row.values == 1 {
-                row.role = layout.role(row, &headings, index >= footer);
+            if row.role == RowKind::Precinct && row.value_count == 1 {
+                row.role = layout.role(row, &headings, index >= footer_start);
             }
         }
     }
@@ -68,30 +68,30 @@ pub(super) fn outline<'a>(table: &'a Table, columns: &Columns) -> Vec<OutlinedRo
 impl<'a> OutlinedRow<'a> {
     fn new(row: Row<'a>, table: &Table, sheet: Option<usize>) -> Self {
         let header = table.header().iter().enumerate();
-        let filled: Vec<(usize, &String)> = header
+        let filled_cells: Vec<(usize, &String)> = header
             .filter(|(column, _)| Some(*column) != sheet && !row.cell(*column).is_empty())
             .collect();
-        let column_names = filled
+        let column_names = filled_cells
             .iter()
             .take_while(|(column, name)| row.cell(*column).eq_ignore_ascii_case(name));
-        let is_header = column_names.count() > filled.len() / 2;
-        let column = filled.first().map_or(0, |(column, _)| *column);
+        let is_header = column_names.count() > filled_cells.len() / 2;
+        let column = filled_cells.first().map_or(0, |(column, _)| *column);
         Self {
             row,
             role: if is_header {
-                Role::Note
+                RowKind::Note
             } else {
-                Role::Precinct
+                RowKind::Precinct
             },
             text: row.cell(column),
             county: "",
             column,
-            values: filled.len(),
+            value_count: filled_cells.len(),
         }
     }
 
     pub(super) const fn is_left_out(&self) -> bool {
-        matches!(self.role, Role::Heading | Role::Note)
+        matches!(self.role, RowKind::Heading | RowKind::Note)
     }
 
     /// Whether lines are missing before `next`. A table has no blank rows, and no exact copies of its header.
@@ -116,20 +116,20 @@ impl<'c> Layout<'c> {
         let widths = rows.iter().map(|it| {
             let contests = columns.places(Contests).iter();
             let marks = contests.filter(|column| !it.row.cell(**column).is_empty());
-            it.values.saturating_sub(marks.count())
+            it.value_count.saturating_sub(marks.count())
         });
         let mut widths: Vec<usize> = widths.filter(|width| *width > 1).collect();
         widths.sort_unstable();
-        let are_common = widths.len().saturating_mul(3) >= rows.len();
+        let are_wide_common = widths.len().saturating_mul(3) >= rows.len();
         let median = widths.get(widths.len() / 2).copied();
         let mut layout = Self {
             name_columns: columns.places(kind),
-            width: median.filter(|_| are_common).unwrap_or(1),
+            width: median.filter(|_| are_wide_common).unwrap_or(1),
             wordings: BTreeSet::new(),
             has_sentences: false,
         };
         for row in rows {
-            if !layout.is_lone(row) {
+            if !layout.has_lone_value(row) {
                 let name = columns.text(row.row, kind);
                 layout.wordings.insert(Wording::new(&name));
                 layout.has_sentences |= is_sentence(&name);
@@ -139,56 +139,62 @@ impl<'c> Layout<'c> {
     }
 
     /// In a list that has only names, only the name of a county stands out.
-    fn is_lone(&self, row: &OutlinedRow<'_>) -> bool {
-        row.values == 1 && (self.width > 1 || Wording::new(row.text).is_county)
+    fn has_lone_value(&self, row: &OutlinedRow<'_>) -> bool {
+        row.value_count == 1 && (self.width > 1 || Wording::new(row.text).is_county)
     }
 
     /// The wordings of the rows that are surely headings. Other lone rows with such a wording are headings too.
     fn headings(&self, rows: &[OutlinedRow<'_>]) -> Vec<Wording> {
-        let needed = if self.width >= MIN_WIDE_VALUES { 2 } else { 3 };
+        let min_score = if self.width >= MIN_WIDE_ROW { 2 } else { 3 };
         let pairs = rows.iter().zip(rows.iter().skip(1)).enumerate();
-        let lone = pairs.filter(|(_, (row, _))| self.is_lone(row) && !has_sum_word(row.text));
-        let found = lone.filter_map(|(index, (row, next))| {
+        let lone_rows =
+            pairs.filter(|(_, (row, _))| self.has_lone_value(row) && !has_sum_word(row.text));
+        let found = lone_rows.filter_map(|(index, (row, next))| {
             let wording = Wording::new(row.text);
-            let before = index.checked_sub(1).and_then(|index| rows.get(index));
-            let has_gap =
-                before.is_none_or(|before| before.has_gap_before(row)) || row.has_gap_before(next);
+            let row_before = index.checked_sub(1).and_then(|index| rows.get(index));
+            let has_gap = row_before.is_none_or(|row_before| row_before.has_gap_before(row))
+                || row.has_gap_before(next);
             let heading_score = wording.heading_score(&self.wordings);
-            let has_rows = !self.is_lone(next) || Wording::new(next.text) != wording;
-            (has_rows && heading_score.saturating_add(usize::from(has_gap)) >= needed)
+            let has_rows = !self.has_lone_value(next) || Wording::new(next.text) != wording;
+            (has_rows && heading_score.saturating_add(usize::from(has_gap)) >= min_score)
                 .then_some(wording)
         });
         found.collect()
     }
 
     /// Where the notes at the end begin: below the last full row, if that is a sum or a blank line follows it.
-    fn footer(&self, rows: &[OutlinedRow<'_>]) -> usize {
-        let last = rows.iter().rposition(|row| row.values > 1);
+    fn footer_start(&self, rows: &[OutlinedRow<'_>]) -> usize {
+        let last = rows.iter().rposition(|row| row.value_count > 1);
         let start = last.and_then(|last| {
             let start = last.saturating_add(1);
-            let (last_row, first) = (rows.get(last)?, rows.get(start)?);
-            let has_gap = last_row.has_gap_before(first) && words(first.text).len() > 2;
-            (self.width >= MIN_WIDE_VALUES && (has_gap || has_sum_word(last_row.text)))
+            let (last_row, first_row) = (rows.get(last)?, rows.get(start)?);
+            let has_gap = last_row.has_gap_before(first_row) && words(first_row.text).len() > 2;
+            (self.width >= MIN_WIDE_ROW && (has_gap || has_sum_word(last_row.text)))
                 .then_some(start)
         });
         start.unwrap_or(rows.len())
     }
 
     /// The role of a row with one value.
-    fn role(&self, row: &OutlinedRow<'_>, headings: &BTreeSet<Wording>, is_footer: bool) -> Role {
+    fn role(
+        &self,
+        row: &OutlinedRow<'_>,
+        headings: &BTreeSet<Wording>,
+        is_footer: bool,
+    ) -> RowKind {
         let (text, is_name) = (row.text, self.name_columns.contains(&row.column));
         if begins_as_note(text) || self.width > 1 && !self.has_sentences && is_sentence(text) {
-            Role::Note
+            RowKind::Note
         } else if has_sum_word(text) || !is_name && !has_word(text) {
-            Role::Precinct
+            RowKind::Precinct
         } else if is_footer && !is_numbered(text) {
-            Role::Note
+            RowKind::Note
         } else if !is_name || headings.contains(&Wording::new(text)) {
-            Role::Heading
-        } else if self.width >= MIN_WIDE_VALUES || self.width > 1 && Wording::new(text).is_county {
-            Role::Doubtful
+            RowKind::Heading
+        } else if self.width >= MIN_WIDE_ROW || self.width > 1 && Wording::new(text).is_county {
+            RowKind::Doubtful
         } else {
-            Role::Precinct
+            RowKind::Precinct
         }
     }
 }
@@ -196,16 +202,16 @@ impl<'c> Layout<'c> {
 /// Gives each row the county in the heading above it, if even the first precinct has one.
 fn assign_counties(rows: &mut [OutlinedRow<'_>], columns: &Columns) {
     let names_county = |row: &OutlinedRow<'_>| {
-        row.role == Role::Heading
+        row.role == RowKind::Heading
             && match columns.place(County) {
                 Some(column) => column == row.column,
                 None => Wording::new(row.text).is_county,
             }
     };
-    let first = rows
+    let first_row = rows
         .iter()
         .find(|row| names_county(row) || !row.is_left_out());
-    if columns.is_declined(County) || !first.is_some_and(names_county) {
+    if columns.is_declined(County) || !first_row.is_some_and(names_county) {
         return;
     }
     let mut county = "";
@@ -237,10 +243,10 @@ mod tests {
         let table = table_of(&text.replace('|', "\n"), ColumnKind::OF_PRECINCTS);
         let columns = Columns::guess(&table, Night::Vote, &[]).unwrap();
         let letter = |row: OutlinedRow<'_>| match row.role {
-            Role::Precinct => 'p',
-            Role::Doubtful => 'd',
-            Role::Heading => 'h',
-            Role::Note => 'n',
+            RowKind::Precinct => 'p',
+            RowKind::Doubtful => 'd',
+            RowKind::Heading => 'h',
+            RowKind::Note => 'n',
         };
         outline(&table, &columns).into_iter().map(letter).collect()
     }

@@ -3,16 +3,16 @@
 use std::ops::RangeInclusive;
 
 /// The digits of a number without its extension: from a local number to the longest international one.
-const DIGITS: RangeInclusive<usize> = 7..=15;
+const DIGIT_COUNTS: RangeInclusive<usize> = 7..=15;
 
 /// The numbers in one cell. The error never repeats a number, because it may be printed or logged.
 pub fn numbers(cell: &str) -> Result<Vec<String>, &'static str> {
-    let lower = cell.to_lowercase();
+    let lowercase = cell.to_lowercase();
     let is_decimal = |text: &str| {
         text.chars()
             .all(|it| it.is_ascii_digit() || ".,+".contains(it))
     };
-    if let Some((mantissa, exponent)) = lower.split_once('e')
+    if let Some((mantissa, exponent)) = lowercase.split_once('e')
         && !exponent.is_empty()
         && is_decimal(mantissa)
         && is_decimal(exponent)
@@ -27,19 +27,21 @@ pub fn numbers(cell: &str) -> Result<Vec<String>, &'static str> {
         .map(str::trim)
         .collect();
     // A slash may also follow an area code.
-    let is_list = parts.iter().all(|part| digits(part) >= *DIGITS.start());
+    let is_list = parts
+        .iter()
+        .all(|part| count_digits(part) >= *DIGIT_COUNTS.start());
     let parts = if is_list { parts } else { vec![cell] };
-    parts.into_iter().map(number).collect()
+    parts.into_iter().map(clean_number).collect()
 }
 
-fn number(text: &str) -> Result<String, &'static str> {
+fn clean_number(text: &str) -> Result<String, &'static str> {
     let whole = text.rsplit_once(['.', ',']).filter(|(whole, decimals)| {
         matches!(*decimals, "0" | "00") && whole.chars().all(|it| it.is_ascii_digit())
     });
     let text = whole.map_or(text, |(whole, _)| whole);
-    match digits(text) {
+    match count_digits(text) {
         0 => Err("the number of this person has no digit"),
-        count if DIGITS.contains(&count) => Ok(text.to_owned()),
+        count if DIGIT_COUNTS.contains(&count) => Ok(text.to_owned()),
         _ => Err(
             "the number of this person has too few or too many digits; write a second number after a slash",
         ),
@@ -47,12 +49,12 @@ fn number(text: &str) -> Result<String, &'static str> {
 }
 
 /// Counts the digits before an extension, which begins with a letter or `#`.
-fn digits(text: &str) -> usize {
-    let from_first = text.trim_start_matches(|it: char| !it.is_ascii_digit());
-    let dialled = from_first
+fn count_digits(text: &str) -> usize {
+    let from_first_digit = text.trim_start_matches(|it: char| !it.is_ascii_digit());
+    let main_number = from_first_digit
         .chars()
         .take_while(|it| !it.is_alphabetic() && *it != '#');
-    dialled.filter(char::is_ascii_digit).count()
+    main_number.filter(char::is_ascii_digit).count()
 }
 
 #[cfg(test)]

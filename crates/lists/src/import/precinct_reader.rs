@@ -3,7 +3,7 @@
 use spreadsheet::{Row, Table};
 
 use super::column_kind::ColumnKind::{self, County, District, Id, Name};
-use super::columns::{Columns, join};
+use super::columns::{Columns, join_cells};
 use super::damage::damage;
 use super::outline::OutlinedRow;
 use super::precinct::Precinct;
@@ -13,28 +13,30 @@ const NAME_KINDS: [ColumnKind; 4] = [Name, Id, County, District];
 pub(super) struct PrecinctReader<'a> {
     columns: &'a Columns,
     /// The indexes of columns whose codes were saved as decimals, such as `101.0`. Next to `101.1` that is a real code.
-    decimals: Vec<usize>,
+    floats: Vec<usize>,
 }
 
 impl<'a> PrecinctReader<'a> {
     pub(super) fn new(table: &Table, columns: &'a Columns) -> Self {
         let has_no_fraction = |index: &usize| {
-            let mut numbers = table.rows().filter_map(|row| decimal(row.cell(*index)));
+            let mut numbers = table
+                .rows()
+                .filter_map(|row| split_decimal(row.cell(*index)));
             numbers.all(|(_, fraction)| matches!(fraction, "0" | "00"))
         };
         let indexes = NAME_KINDS.iter().flat_map(|kind| columns.places(*kind));
-        let decimals = indexes.copied().filter(has_no_fraction).collect();
-        Self { columns, decimals }
+        let floats = indexes.copied().filter(has_no_fraction).collect();
+        Self { columns, floats }
     }
 
     /// The precinct without its numbers.
     pub(super) fn read(&self, row: Row<'_>) -> Precinct {
-        let part = |index: &usize| match decimal(row.cell(*index)) {
-            Some((whole, _)) if self.decimals.contains(index) => whole.to_owned(),
+        let cell_text = |index: &usize| match split_decimal(row.cell(*index)) {
+            Some((whole, _)) if self.floats.contains(index) => whole.to_owned(),
             Some(_) | None => row.unwrapped(without_dash(row.cell(*index))),
         };
         let [name, code, county, district] =
-            NAME_KINDS.map(|kind| join(self.columns.places(kind).iter().map(part)));
+            NAME_KINDS.map(|kind| join_cells(self.columns.places(kind).iter().map(cell_text)));
         Precinct {
             line: row.line(),
             name,
@@ -55,7 +57,7 @@ impl<'a> PrecinctReader<'a> {
     }
 
     /// What a spreadsheet has done to one of the cells that name the precinct.
-    pub(super) fn damage(&self, row: Row<'_>) -> Option<String> {
+    pub(super) fn find_damage(&self, row: Row<'_>) -> Option<String> {
         let mut indexes = NAME_KINDS
             .iter()
             .flat_map(|kind| self.columns.places(*kind));
@@ -73,7 +75,7 @@ fn without_dash(cell: &str) -> &str {
     }
 }
 
-fn decimal(cell: &str) -> Option<(&str, &str)> {
+fn split_decimal(cell: &str) -> Option<(&str, &str)> {
     let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     cell.split_once(['.', ','])
         .filter(|(whole, fraction)| is_digits(whole) && is_digits(fraction))

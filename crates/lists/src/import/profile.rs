@@ -25,8 +25,8 @@ pub(super) struct Profile<'a> {
     /// Its cells that are not empty.
     values: Vec<&'a str>,
     /// How many different values it has.
-    pub(super) distinct: usize,
-    rows: usize,
+    pub(super) distinct_count: usize,
+    row_count: usize,
 }
 
 impl<'a> Profile<'a> {
@@ -37,9 +37,9 @@ impl<'a> Profile<'a> {
             Self {
                 index,
                 header: header_words(name),
-                distinct: values.iter().collect::<BTreeSet<_>>().len(),
+                distinct_count: values.iter().collect::<BTreeSet<_>>().len(),
                 values,
-                rows: table.rows().count(),
+                row_count: table.rows().count(),
             }
         };
         table.header().iter().enumerate().map(profile).collect()
@@ -48,14 +48,16 @@ impl<'a> Profile<'a> {
     /// How well its name fits a kind: the smaller, the better. `None` if the name or the values rule it out.
     pub(super) fn fit(&self, kind: ColumnKind) -> Option<usize> {
         let is_exact = kind.likeness(&self.header)? == Likeness::Exact;
-        let can_name = (is_exact || !self.mentions(DETAIL_WORDS))
-            && (self.rows == 0 || !self.values.is_empty());
+        let may_be_names = (is_exact || !self.mentions(DETAIL_WORDS))
+            && (self.row_count == 0 || !self.values.is_empty());
         let is_possible = match kind {
-            ColumnKind::Name | ColumnKind::Id => can_name,
+            ColumnKind::Name | ColumnKind::Id => may_be_names,
             // A party may hold one caucus in each county.
-            ColumnKind::County if is_exact && self.mentions("county parish condado") => can_name,
+            ColumnKind::County if is_exact && self.mentions("county parish condado") => {
+                may_be_names
+            }
             ColumnKind::County => {
-                can_name
+                may_be_names
                     && !self.is_nearly_unique()
                     && (is_exact || !self.mentions("precinct location"))
             }
@@ -78,8 +80,8 @@ impl<'a> Profile<'a> {
     }
 
     /// Whether it has values, and the name that some states use for this kind.
-    pub(super) fn has_local_name(&self, kind: ColumnKind) -> bool {
-        kind.is_local_name(&self.header) && (self.rows == 0 || !self.values.is_empty())
+    pub(super) fn has_regional_name(&self, kind: ColumnKind) -> bool {
+        kind.is_regional_name(&self.header) && (self.row_count == 0 || !self.values.is_empty())
     }
 
     /// Whether its name has one of these words.
@@ -111,7 +113,7 @@ impl<'a> Profile<'a> {
                 .ok()
         };
         let numbers = self.values.iter().filter_map(|value| number(value));
-        self.most_values(|value| number(value).is_some())
+        self.most_values_are(|value| number(value).is_some())
             .then(|| numbers.fold(0, u64::saturating_add))
     }
 
@@ -127,24 +129,24 @@ impl<'a> Profile<'a> {
     /// Whether its values come in blocks of several rows, as the counties of a sorted list do.
     pub(super) fn has_blocks(&self) -> bool {
         let blocks = self.values.chunk_by(|one, next| one == next).count();
-        self.most_values(|_| true)
-            && blocks == self.distinct
-            && (2..=self.rows.div_ceil(2)).contains(&blocks)
+        self.most_values_are(|_| true)
+            && blocks == self.distinct_count
+            && (2..=self.row_count.div_ceil(2)).contains(&blocks)
     }
 
     pub(super) fn has_names(&self) -> bool {
-        self.most_values(has_word)
+        self.most_values_are(has_word)
     }
 
     pub(super) fn has_counties(&self) -> bool {
-        self.most_values(|value| {
+        self.most_values_are(|value| {
             let value = value.to_lowercase();
             value.ends_with(" county") || value.ends_with(" parish")
         })
     }
 
     pub(super) fn has_precincts(&self) -> bool {
-        self.most_values(|value| {
+        self.most_values_are(|value| {
             text::words(value)
                 .iter()
                 .any(|word| matches!(word.as_str(), "precinct" | "pct" | "recinto"))
@@ -154,7 +156,7 @@ impl<'a> Profile<'a> {
     /// Dates, postal codes and the ids of voters have fewer digits, or no separators.
     pub(super) fn has_phones(&self) -> bool {
         !self.mentions("fax")
-            && self.most_values(|value| {
+            && self.most_values_are(|value| {
                 value.chars().filter(char::is_ascii_digit).count() >= 10
                     && value.contains(['-', '(', '+'])
                     && !value.contains(':')
@@ -163,16 +165,16 @@ impl<'a> Profile<'a> {
     }
 
     fn is_nearly_unique(&self) -> bool {
-        self.rows >= MIN_ROWS_FOR_UNIQUE && self.is_most(self.distinct)
+        self.row_count >= MIN_ROWS_FOR_UNIQUE && self.is_most_rows(self.distinct_count)
     }
 
-    fn most_values(&self, predicate: impl Fn(&str) -> bool) -> bool {
-        self.is_most(self.values.iter().filter(|value| predicate(value)).count())
+    fn most_values_are(&self, predicate: impl Fn(&str) -> bool) -> bool {
+        self.is_most_rows(self.values.iter().filter(|value| predicate(value)).count())
     }
 
     /// More than four rows in five.
-    const fn is_most(&self, rows: usize) -> bool {
-        rows.saturating_mul(5) > self.rows.saturating_mul(4)
+    const fn is_most_rows(&self, rows: usize) -> bool {
+        rows.saturating_mul(5) > self.row_count.saturating_mul(4)
     }
 }
 

@@ -16,32 +16,32 @@ use super::precinct::Precinct;
 /// The id and name of the county for a list without counties.
 pub const WHOLE: (&str, &str) = ("all", "All precincts");
 
-/// The roster of these precincts for this kind of night. Precincts of an `earlier` roster keep their ids.
+/// The roster of these precincts for this kind of night. Precincts of an `previous` roster keep their ids.
 pub fn roster(
     precincts: &[Precinct],
     night: Night,
-    earlier: Option<&Roster>,
+    previous: Option<&Roster>,
 ) -> Result<Roster, Vec<Problem>> {
-    let ids = earlier.map_or_else(|| ids(precincts), |earlier| kept_ids(precincts, earlier))?;
-    let mut areas: BTreeMap<Vec<String>, Vec<(&Precinct, UnitId)>> = BTreeMap::new();
+    let ids = previous.map_or_else(|| ids(precincts), |previous| kept_ids(precincts, previous))?;
+    let mut by_county: BTreeMap<Vec<String>, Vec<(&Precinct, UnitId)>> = BTreeMap::new();
     for (precinct, id) in precincts.iter().zip(ids) {
-        let area = areas.entry(county_words(&precinct.county)).or_default();
-        area.push((precinct, id));
+        let listed = by_county.entry(county_words(&precinct.county)).or_default();
+        listed.push((precinct, id));
     }
     let mut counties: BTreeMap<CountyId, County> = BTreeMap::new();
     let mut units = Vec::new();
     let mut problems = Vec::new();
-    for (words, precincts) in areas {
-        let area = Area::new(words, precincts.iter().map(|(precinct, _)| *precinct));
-        let area_counties = match area.counties(night) {
-            Ok(area_counties) => area_counties,
+    for (words, precincts) in by_county {
+        let listed = ListedCounty::new(words, precincts.iter().map(|(precinct, _)| *precinct));
+        let unit_counties = match listed.counties(night) {
+            Ok(unit_counties) => unit_counties,
             Err(problem) => {
                 problems.push(problem);
                 continue;
             }
         };
-        for ((precinct, id), county) in precincts.into_iter().zip(area_counties) {
-            units.push(area.unit(precinct, id, &county));
+        for ((precinct, id), county) in precincts.into_iter().zip(unit_counties) {
+            units.push(listed.unit(precinct, id, &county));
             let before = counties
                 .entry(county.id.clone())
                 .or_insert_with(|| county.clone());
@@ -54,9 +54,10 @@ pub fn roster(
             }
         }
     }
-    let last = precincts.last().map_or(1, |precinct| precinct.line);
+    let last_line = precincts.last().map_or(1, |precinct| precinct.line);
     if problems.is_empty() {
-        Roster::new(counties.into_values(), units).map_err(|what| vec![Problem::new(last, what)])
+        Roster::new(counties.into_values(), units)
+            .map_err(|what| vec![Problem::new(last_line, what)])
     } else {
         problems.sort_by_key(|problem| problem.line);
         Err(problems)
@@ -78,7 +79,7 @@ pub fn with_canary(roster: &Roster, night: Night) -> Result<Roster, String> {
 }
 
 /// A county's precincts.
-struct Area<'a> {
+struct ListedCounty<'a> {
     words: Vec<String>,
     precincts: Vec<&'a Precinct>,
     districts: BTreeSet<&'a str>,
@@ -86,28 +87,28 @@ struct Area<'a> {
     shared_names: BTreeSet<Vec<String>>,
 }
 
-impl<'a> Area<'a> {
+impl<'a> ListedCounty<'a> {
     fn new(name: Vec<String>, precincts: impl Iterator<Item = &'a Precinct>) -> Self {
-        let mut area = Self {
+        let mut listed = Self {
             words: name,
             precincts: precincts.collect(),
             districts: BTreeSet::new(),
             shared_names: BTreeSet::new(),
         };
         let mut names = BTreeSet::new();
-        for precinct in &area.precincts {
-            area.districts.insert(&precinct.district);
+        for precinct in &listed.precincts {
+            listed.districts.insert(&precinct.district);
             let name = words(&precinct.name);
             if !names.insert(name.clone()) {
-                area.shared_names.insert(name);
+                listed.shared_names.insert(name);
             }
         }
-        area
+        listed
     }
 
     /// The county of each precinct.
     fn counties(&self, night: Night) -> Result<Vec<County>, Problem> {
-        let worth = self.worth(night)?;
+        let worth = self.county_worth(night)?;
         let precincts = self.precincts.iter();
         precincts
             .map(|precinct| self.county(precinct, worth))
@@ -115,7 +116,7 @@ impl<'a> Area<'a> {
     }
 
     /// What its results are worth. A county's convention has the delegates that its precincts elect.
-    fn worth(&self, night: Night) -> Result<CountyWorth, Problem> {
+    fn county_worth(&self, night: Night) -> Result<CountyWorth, Problem> {
         if !night.awards() {
             return Ok(CountyWorth::Votes);
         }
@@ -131,7 +132,7 @@ impl<'a> Area<'a> {
             elected = elected.saturating_add(size);
         }
         let convention = self.stated_number("convention", |precinct| precinct.convention)?;
-        let convention = convention.unwrap_or_else(|| (elected, self.line()));
+        let convention = convention.unwrap_or_else(|| (elected, self.first_line()));
         if convention.0 != elected {
             let what = format!(
                 "{} has {} delegates at its convention, and its precincts elect {elected}; add the precincts that are missing, \
@@ -149,12 +150,15 @@ impl<'a> Area<'a> {
             (None, Night::Vote | Night::EarlyVote | Night::Observers | Night::Iowa2020) => {
                 let what =
                     "has no number of delegates to the state convention; write it into its rows";
-                return Err(Problem::new(self.line(), format!("{} {what}", self.name())));
+                return Err(Problem::new(
+                    self.first_line(),
+                    format!("{} {what}", self.name()),
+                ));
             }
         };
         let delegates = |number| {
             let what = "a number of delegates is too large; correct it";
-            Delegates::new(number).ok_or_else(|| Problem::new(self.line(), what))
+            Delegates::new(number).ok_or_else(|| Problem::new(self.first_line(), what))
         };
         Ok(CountyWorth::Delegates {
             convention: delegates(elected)?,
@@ -169,9 +173,9 @@ impl<'a> Area<'a> {
         column: &str,
         number: impl Fn(&Precinct) -> Option<u64>,
     ) -> Result<Option<(u64, u64)>, Problem> {
-        let mut stated = None;
+        let mut stated_value = None;
         for precinct in &self.precincts {
-            match (number(precinct), stated) {
+            match (number(precinct), stated_value) {
                 (Some(value), Some((before, line))) if value != before => {
                     let what = format!(
                         "`{column}` of {} is {value} here and {before} in line {line}; write one number into all its rows",
@@ -179,21 +183,22 @@ impl<'a> Area<'a> {
                     );
                     return Err(Problem::new(precinct.line, what));
                 }
-                (Some(value), None) => stated = Some((value, precinct.line)),
+                (Some(value), None) => stated_value = Some((value, precinct.line)),
                 (Some(_) | None, _) => {}
             }
         }
-        Ok(stated)
+        Ok(stated_value)
     }
 
     /// The county that a precinct counts for. A county in several districts is listed once for each.
     fn county(&self, precinct: &Precinct, worth: CountyWorth) -> Result<County, Problem> {
-        let no_id = |what: &str, name: &str| {
+        let id_error = |what: &str, name: &str| {
             let what =
                 format!("no id can be made of the {what} `{name}`; give it a name or a number");
             Problem::new(precinct.line, what)
         };
-        let district = district(&precinct.district).map_err(|name| no_id("district", name))?;
+        let district =
+            district_id(&precinct.district).map_err(|name| id_error("district", name))?;
         let mut id = self.words.clone();
         let mut name = self.name().to_owned();
         if self.words.is_empty() {
@@ -207,7 +212,7 @@ impl<'a> Area<'a> {
             .ok()
             .or_else(|| CountyId::parse(&non_latin_id("c", &id)?).ok());
         Ok(County {
-            id: id.ok_or_else(|| no_id("county", self.name()))?,
+            id: id.ok_or_else(|| id_error("county", self.name()))?,
             worth,
             district,
             name,
@@ -244,14 +249,14 @@ impl<'a> Area<'a> {
         name.filter(|name| !name.is_empty()).unwrap_or(WHOLE.1)
     }
 
-    fn line(&self) -> u64 {
+    fn first_line(&self) -> u64 {
         self.precincts.first().map_or(1, |precinct| precinct.line)
     }
 }
 
 /// The id of a district: its name if that is a token, or its words joined to one. `Congressional District
 /// 3` is `3`.
-fn district(name: &str) -> Result<Option<DistrictId>, &str> {
+fn district_id(name: &str) -> Result<Option<DistrictId>, &str> {
     if matches!(name, "" | "-") {
         return Ok(None);
     }

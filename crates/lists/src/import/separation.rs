@@ -6,7 +6,7 @@ use spreadsheet::{Row, Table};
 
 use super::column_kind::ColumnKind::{self, County, District, Id, Name};
 use super::columns::Columns;
-use super::joined_rows::PartColumns;
+use super::joined_rows::SubrowColumns;
 use super::precinct::Precinct;
 use super::profile::Profile;
 
@@ -34,15 +34,15 @@ pub struct Separation {
 
 /// The likeliest choices under which only copies of a whole row repeat. Empty if nothing else repeats now.
 pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> Vec<Separation> {
-    let parts = PartColumns::new(table);
+    let subrows = SubrowColumns::new(table);
     let rows: Vec<Row<'_>> = table.rows().collect();
     let separates = |columns: &Columns| {
         let mut first_rows = HashMap::new();
         precincts.iter().all(|precinct| {
             rows.get(precinct.row).is_none_or(|row| {
-                let key = (&precinct.county, columns.key_of(*row), parts.cells(*row));
-                let first: Row<'_> = *first_rows.entry(key).or_insert(*row);
-                (0..table.header().len()).all(|index| first.cell(index) == row.cell(index))
+                let key = (&precinct.county, columns.row_key(*row), subrows.cells(*row));
+                let first_row: Row<'_> = *first_rows.entry(key).or_insert(*row);
+                (0..table.header().len()).all(|index| first_row.cell(index) == row.cell(index))
             })
         })
     };
@@ -53,17 +53,20 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
     let mut unused: Vec<&Profile<'_>> = profiles.iter().collect();
     unused.retain(|it| {
         let is_unused = !columns.uses(it.index) || columns.places(District).contains(&it.index);
-        is_unused && it.distinct > 1 && !parts.contains(it.index) && !it.mentions(EXCLUDED_WORDS)
+        is_unused
+            && it.distinct_count > 1
+            && !subrows.contains(it.index)
+            && !it.mentions(EXCLUDED_WORDS)
     });
     unused.retain(|it| !it.has_phones());
     // An area has fewer values than an address or a figure.
-    unused.sort_by_key(|it| (!is_area(it), it.distinct));
+    unused.sort_by_key(|it| (!is_area(it), it.distinct_count));
     unused.truncate(MAX_SINGLE_COLUMNS);
-    let certain = better_names(&profiles, &unused, columns).into_iter();
-    let certain = certain.map(|indexes| (Name, indexes, true));
-    let others = other_choices(&unused, columns).into_iter();
-    let all = certain.chain(others.map(|(kind, indexes)| (kind, indexes, false)));
-    let found = all.filter_map(|(kind, indexes, is_certain)| {
+    let sure_choices = precinct_name_choices(&profiles, &unused, columns).into_iter();
+    let sure_choices = sure_choices.map(|indexes| (Name, indexes, true));
+    let more_choices = other_choices(&unused, columns).into_iter();
+    let choices = sure_choices.chain(more_choices.map(|(kind, indexes)| (kind, indexes, false)));
+    let separations = choices.filter_map(|(kind, indexes, is_certain)| {
         let names = indexes.iter().map(|index| Columns::label(table, *index));
         let header = names.collect::<Vec<_>>().join("+");
         let mut revised = columns.clone();
@@ -74,22 +77,22 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
             is_certain,
         })
     });
-    found.take(MAX_SEPARATIONS).collect()
+    separations.take(MAX_SEPARATIONS).collect()
 }
 
 /// The columns that are called like precincts, if a building passes for the name. An area in front makes a name such
 /// as `Ward 1` clear.
-fn better_names(
-    all: &[Profile<'_>],
+fn precinct_name_choices(
+    profiles: &[Profile<'_>],
     unused: &[&Profile<'_>],
     columns: &Columns,
 ) -> Vec<Vec<usize>> {
-    let name = columns.place(Name).and_then(|index| all.get(index));
+    let name = columns.place(Name).and_then(|index| profiles.get(index));
     if columns.key() != Name || name.is_none_or(|name| name.mentions("precinct pct ward recinto")) {
         return Vec::new();
     }
     let mut choices = Vec::new();
-    for column in unused.iter().filter(|it| it.has_local_name(Name)) {
+    for column in unused.iter().filter(|it| it.has_regional_name(Name)) {
         let areas = unused
             .iter()
             .filter(|it| is_area(it) && it.index < column.index);
@@ -102,8 +105,8 @@ fn better_names(
 /// A column as the county, no ids, and one or two columns beside the name or code.
 fn other_choices(unused: &[&Profile<'_>], columns: &Columns) -> Vec<(ColumnKind, Vec<usize>)> {
     let kind = columns.key();
-    let key_with = |more: &[usize]| {
-        let mut indexes = [columns.places(kind), more].concat();
+    let key_with = |extra_columns: &[usize]| {
+        let mut indexes = [columns.places(kind), extra_columns].concat();
         indexes.sort_unstable();
         (kind, indexes)
     };

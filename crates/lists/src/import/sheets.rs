@@ -11,7 +11,7 @@ use super::columns::Columns;
 use super::contest::{Contest, SheetContest, Sheets};
 use super::contest_counties::county_key;
 use super::contest_ids::key;
-use super::contest_marks::{ContestMarks, is_part};
+use super::contest_marks::{ContestMarks, says_partly};
 use super::districts::District;
 use super::precinct::Precinct;
 
@@ -51,14 +51,13 @@ pub fn assign_split_sheets(
     let mut lists = contests_of(precincts, has_column.then_some(marks), contests)
         .map_err(SheetProblems::OfPrecincts)?;
     mark_splits(&mut lists, contests);
-    let kinds: BTreeSet<&Vec<SheetContest>> = lists.iter().collect();
+    let sheet_kinds: BTreeSet<&Vec<SheetContest>> = lists.iter().collect();
     let unused = contests
         .iter()
-        .filter(|contest| !kinds.iter().any(|kind| has_contest(kind, contest.id)));
+        .filter(|contest| !sheet_kinds.iter().any(|kind| has_contest(kind, contest.id)));
     let unused = unused.map(|contest| {
         let Contest { line, name, id, .. } = contest;
-        let remedy = match District::of_contest(name).filter(|_| *marks != ContestMarks::default())
-        {
+        let remedy = match District::from_name(name).filter(|_| *marks != ContestMarks::default()) {
             _ if contest.is_local() => "write its county as the list of precincts does".to_owned(),
             Some(district) => format!("give a precinct the district {}", district.number),
             None => format!("write `{id}` into the list of precincts where it is asked"),
@@ -72,10 +71,10 @@ pub fn assign_split_sheets(
     if !unused.is_empty() {
         return Err(SheetProblems::OfContests(unused));
     }
-    if kinds.len() == 1 && !lists.iter().flatten().any(|it| it.is_split) {
+    if sheet_kinds.len() == 1 && !lists.iter().flatten().any(|it| it.is_split) {
         return Ok(Sheets::new());
     }
-    let ids = sheet_ids(&kinds);
+    let ids = sheet_ids(&sheet_kinds);
     for (precinct, list) in precincts.iter_mut().zip(&lists) {
         precinct.sheet = ids.get(list).cloned();
     }
@@ -101,7 +100,7 @@ fn has_contest(sheet: &[SheetContest], id: ContestId) -> bool {
 fn offices(contests: &[Contest]) -> Vec<Vec<&Contest>> {
     let mut offices: BTreeMap<_, Vec<&Contest>> = BTreeMap::new();
     for contest in contests {
-        if let Some(district) = District::of_contest(&contest.name) {
+        if let Some(district) = District::from_name(&contest.name) {
             offices.entry(district.office).or_default().push(contest);
         }
     }
@@ -145,15 +144,15 @@ fn contests_of(
     let (mut lists, mut problems) = (Vec::new(), Vec::new());
     let names = ContestNames::new(contests);
     for precinct in precincts {
-        let marked = marks.and_then(|it| it.read(&precinct.contests, contests));
-        let named = || names.read(marks.map_or("all", |_| &precinct.contests));
+        let by_marks = marks.and_then(|it| it.read(&precinct.contests, contests));
+        let by_name = || names.read(marks.map_or("all", |_| &precinct.contests));
         let county = county_key(&precinct.county);
         let is_elsewhere = |id| {
             contests
                 .iter()
                 .any(|it| it.id == id && it.is_local() && !it.counties.contains(&county))
         };
-        let entries: Result<Vec<SheetContest>, String> = marked.map_or_else(named, Ok);
+        let entries: Result<Vec<SheetContest>, String> = by_marks.map_or_else(by_name, Ok);
         let is_here = |it: &SheetContest| !is_elsewhere(it.id);
         let entries = entries.map(|list| list.into_iter().filter(is_here).collect::<Vec<_>>());
         let what = match entries {
@@ -171,13 +170,13 @@ fn contests_of(
             }
             Err(unknown) => {
                 let known = contests.iter().take(MAX_LISTED).map(|it| it.id.as_str());
-                let more = if contests.len() > MAX_LISTED {
+                let ellipsis = if contests.len() > MAX_LISTED {
                     ", …"
                 } else {
                     ""
                 };
                 format!(
-                    "`{unknown}` is not a contest; write a contest's name, or one of {}{more}",
+                    "`{unknown}` is not a contest; write a contest's name, or one of {}{ellipsis}",
                     known.collect::<Vec<_>>().join(", ")
                 )
             }
@@ -193,12 +192,12 @@ fn contests_of(
 
 /// A sheet is named after the contests that not all sheets have: `us1_hd57`.
 fn sheet_ids<'k>(
-    kinds: &BTreeSet<&'k Vec<SheetContest>>,
+    sheet_kinds: &BTreeSet<&'k Vec<SheetContest>>,
 ) -> BTreeMap<&'k Vec<SheetContest>, SheetId> {
-    let mut taken = BTreeSet::new();
-    let named = (1_usize..).zip(kinds).filter_map(|(number, kind)| {
+    let mut used_ids = BTreeSet::new();
+    let named = (1_usize..).zip(sheet_kinds).filter_map(|(number, kind)| {
         let is_distinctive =
-            |entry: &&SheetContest| !kinds.iter().all(|other| has_contest(other, entry.id));
+            |entry: &&SheetContest| !sheet_kinds.iter().all(|other| has_contest(other, entry.id));
         let mut parts: Vec<&str> = kind
             .iter()
             .filter(is_distinctive)
@@ -210,12 +209,14 @@ fn sheet_ids<'k>(
         } else {
             parts.join("_")
         };
-        let whole = SheetId::parse(&name).ok();
-        let id = whole.filter(|id| taken.insert(id.clone())).or_else(|| {
-            // No contest's id has a dot, so this id is not taken.
-            let start: String = name.chars().take(24).collect();
-            SheetId::parse(&format!("{start}.{number}")).ok()
-        });
+        let full_id = SheetId::parse(&name).ok();
+        let id = full_id
+            .filter(|id| used_ids.insert(id.clone()))
+            .or_else(|| {
+                // No contest's id has a dot, so this id is not taken.
+                let start: String = name.chars().take(24).collect();
+                SheetId::parse(&format!("{start}.{number}")).ok()
+            });
         Some((*kind, id?))
     });
     named.collect()
@@ -228,21 +229,23 @@ pub fn overlooked_contests(
     contests: &[Contest],
 ) -> Option<String> {
     let names = ContestNames::new(contests);
-    let names_some = |text: &str| {
+    let names_contest = |text: &str| {
         text.contains(char::is_alphabetic) && names.read(text).is_ok_and(|list| !list.is_empty())
     };
     let mut all = table.header().iter().enumerate();
     let (index, _) = all.find(|(index, heading)| {
         let cells = table.rows().map(|row| row.cell(*index));
-        let (naming, others): (Vec<_>, Vec<_>) = cells
+        let (contest_cells, others): (Vec<_>, Vec<_>) = cells
             .filter(|cell| !cell.is_empty())
-            .partition(|cell| names_some(cell));
+            .partition(|cell| names_contest(cell));
         // If no column has the contests, one that was guessed to be the district or the county may have them.
         let is_read = match columns.place(ColumnKind::Contests) {
             Some(_) => columns.uses(*index),
             None => columns.places(columns.key()).contains(index),
         };
-        !is_read && (names_some(heading) && !columns.uses(*index) || naming.len() > others.len())
+        !is_read
+            && (names_contest(heading) && !columns.uses(*index)
+                || contest_cells.len() > others.len())
     })?;
     Some(Columns::label(table, index))
 }
@@ -266,9 +269,9 @@ pub fn with_canary_sheet(roster: &Roster, rules: &Rules) -> Result<Roster, Strin
 /// Every way in which a list may name a contest.
 struct ContestNames<'c> {
     contests: &'c [Contest],
-    known: BTreeMap<Vec<String>, ContestId>,
+    ids_by_name: BTreeMap<Vec<String>, ContestId>,
     /// The most words of a name.
-    longest: usize,
+    max_words: usize,
 }
 
 impl<'c> ContestNames<'c> {
@@ -278,12 +281,12 @@ impl<'c> ContestNames<'c> {
         let names = contests.iter().map(|it| (key(&it.name), it.id));
         let codes = contests.iter().map(|it| (key(&it.code), it.id));
         let all = ids.chain(names).chain(codes);
-        let known: BTreeMap<_, _> = all.filter(|(key, _)| !key.is_empty()).collect();
-        let longest = contests.iter().map(|it| it.name.len().max(it.code.len()));
+        let ids_by_name: BTreeMap<_, _> = all.filter(|(key, _)| !key.is_empty()).collect();
+        let max_words = contests.iter().map(|it| it.name.len().max(it.code.len()));
         Self {
             contests,
-            known,
-            longest: longest.max().unwrap_or_default(),
+            ids_by_name,
+            max_words: max_words.max().unwrap_or_default(),
         }
     }
 
@@ -291,10 +294,10 @@ impl<'c> ContestNames<'c> {
     fn read(&self, cell: &str) -> Result<Vec<SheetContest>, String> {
         let all = self.contests.iter().map(|contest| contest.id);
         let mut found = BTreeMap::new();
-        for piece in cell.split([';', '|']) {
-            match self.read_piece(piece) {
+        for fragment in cell.split([';', '|']) {
+            match self.read_fragment(fragment) {
                 Ok(entries) => found.extend(entries.into_iter().map(|it| (it.id, it.is_split))),
-                Err(_) if matches!(key(piece).concat().as_str(), "all" | "todas" | "todos") => {
+                Err(_) if matches!(key(fragment).concat().as_str(), "all" | "todas" | "todos") => {
                     for id in all.clone() {
                         found.entry(id).or_insert(false);
                     }
@@ -313,15 +316,15 @@ impl<'c> ContestNames<'c> {
     }
 
     /// Names have spaces and commas too, so the longest run of words that names a contest is taken. `(part)` may follow it.
-    fn read_piece(&self, piece: &str) -> Result<Vec<SheetContest>, String> {
-        let unsplit = |id| SheetContest {
+    fn read_fragment(&self, fragment: &str) -> Result<Vec<SheetContest>, String> {
+        let whole_contest = |id| SheetContest {
             id,
             is_split: false,
         };
-        let tokens = piece.split([' ', '\n', ',', '/', '+']);
+        let tokens = fragment.split([' ', '\n', ',', '/', '+']);
         let tokens: Vec<&str> = tokens.filter(|token| !key(token).is_empty()).collect();
         let as_code = |token: &&str| {
-            Some(unsplit(
+            Some(whole_contest(
                 self.contests.iter().find(|it| it.code == *token)?.id,
             ))
         };
@@ -330,19 +333,21 @@ impl<'c> ContestNames<'c> {
         }
         let (mut rest, mut ids) = (tokens.as_slice(), Vec::new());
         while let Some((first, after_first)) = rest.split_first() {
-            let named = (1..=rest.len().min(self.longest)).rev().find_map(|length| {
-                let (run, after) = rest.split_at_checked(length)?;
-                let run: Vec<String> = run.iter().flat_map(|token| key(token)).collect();
-                Some((*self.known.get(&run)?, after))
-            });
+            let named = (1..=rest.len().min(self.max_words))
+                .rev()
+                .find_map(|length| {
+                    let (run, after) = rest.split_at_checked(length)?;
+                    let run: Vec<String> = run.iter().flat_map(|token| key(token)).collect();
+                    Some((*self.ids_by_name.get(&run)?, after))
+                });
             rest = match named {
                 Some((id, after)) => {
-                    ids.push(unsplit(id));
+                    ids.push(whole_contest(id));
                     after
                 }
                 None if matches!(*first, "and" | "y") => after_first,
                 None => {
-                    let last = ids.last_mut().filter(|_| is_part(first));
+                    let last = ids.last_mut().filter(|_| says_partly(first));
                     last.ok_or_else(|| rest.join(" "))?.is_split = true;
                     after_first
                 }

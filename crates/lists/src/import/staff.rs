@@ -4,12 +4,12 @@ use hotline::Staffing;
 
 /// The list. Its rows have placeholders, which people replace by names.
 pub fn staff(precincts: usize) -> String {
-    let needed = Staffing::for_precincts(precincts);
+    let staffing = Staffing::for_precincts(precincts);
     let people = [
-        ("Supervisor", needed.supervisors),
-        ("Operator", needed.operators),
-        ("Reviewer", needed.reviewers),
-        ("Publisher", needed.publishers),
+        ("Supervisor", staffing.supervisors),
+        ("Operator", staffing.operators),
+        ("Reviewer", staffing.reviewers),
+        ("Publisher", staffing.publishers),
         ("Mailbox", 1),
     ];
     let rows = people.into_iter().flat_map(|(name, count)| {

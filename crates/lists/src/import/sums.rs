@@ -63,24 +63,24 @@ impl<'a> Sums<'a> {
 
 /// Removes the rows that are sums of others from a list: those whose name says so, and those without a
 /// name whose number is that of the list or of their county.
-pub(super) fn split(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>) {
+pub(super) fn separate(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>) {
     let counties: Vec<Vec<String>> = rows.iter().map(|row| words(&row.county)).collect();
     // A county named `Adair Total` is not a county.
     let counties = counties
         .iter()
         .filter(|county| !county.iter().any(is_sum_word));
     let counties: BTreeSet<&str> = counties.flatten().map(String::as_str).collect();
-    let (labelled, rows): (Vec<_>, Vec<_>) =
+    let (labelled_sums, rows): (Vec<_>, Vec<_>) =
         rows.iter().partition(|row| is_labelled_sum(row, &counties));
-    let named = rows.iter().filter(|row| !row.name.is_empty());
-    let sums = Sums::new(named.copied());
+    let named_rows = rows.iter().filter(|row| !row.name.is_empty());
+    let sums = Sums::new(named_rows.copied());
     let is_unnamed_sum = |row: &&Precinct| {
         let county = sums.counties.get(row.county.as_str());
-        let whole = [Some(sums.all.size), county.map(|county| county.size)];
-        row.name.is_empty() && row.size.is_some() && whole.contains(&row.size)
+        let totals = [Some(sums.all.size), county.map(|county| county.size)];
+        row.name.is_empty() && row.size.is_some() && totals.contains(&row.size)
     };
-    let (unnamed, precincts): (Vec<_>, Vec<_>) = rows.into_iter().partition(is_unnamed_sum);
-    let lines = labelled.into_iter().chain(unnamed).map(|row| {
+    let (unnamed_sums, precincts): (Vec<_>, Vec<_>) = rows.into_iter().partition(is_unnamed_sum);
+    let lines = labelled_sums.into_iter().chain(unnamed_sums).map(|row| {
         let cells = [&row.name, &row.code, &row.county].into_iter();
         let label = cells.max_by_key(|cell| words(cell).iter().any(is_sum_word));
         SumLine {
@@ -103,7 +103,7 @@ fn is_labelled_sum(row: &Precinct, counties: &BTreeSet<&str>) -> bool {
 
 /// Finds rows with the name of a precinct and as many people as all others together, in the list or in
 /// their county.
-pub(super) fn suspects(precincts: &[Precinct]) -> Vec<Problem> {
+pub(super) fn suspected_sums(precincts: &[Precinct]) -> Vec<Problem> {
     let sums = Sums::new(precincts);
     let is_half = |size: u64, sum: &PrecinctSum| {
         size >= MIN_SUSPECT_SIZE
@@ -171,19 +171,19 @@ Polk,Ankeny 3,700
             ",Total (6 precincts),3200",
             ",Suma total del condado,2400",
         ] {
-            let (sums, precincts) = split(&rows(&format!("{LIST}{sum}\n")));
+            let (sums, precincts) = separate(&rows(&format!("{LIST}{sum}\n")));
             assert_eq!((sums.len(), precincts.len()), (1, 6), "{sum}");
             assert_eq!(sums[0].line, 8);
         }
-        let (sums, precincts) = split(&rows(LIST));
+        let (sums, precincts) = separate(&rows(LIST));
         assert_eq!((sums.len(), precincts.len()), (0, 6));
-        assert!(suspects(&precincts).is_empty());
+        assert!(suspected_sums(&precincts).is_empty());
     }
 
     /// A row without a name may be anything. It stays, and is refused because the name is missing.
     #[test]
     fn a_row_without_a_name_is_a_sum_only_if_its_number_is() {
-        let (sums, precincts) = split(&rows(&format!("{LIST},,3300\n")));
+        let (sums, precincts) = separate(&rows(&format!("{LIST},,3300\n")));
         assert_eq!((sums.len(), precincts.len()), (0, 7));
     }
 
@@ -194,7 +194,7 @@ Polk,Ankeny 3,700
             ("Polk,Polk County,2400", "of its county"),
         ] {
             let rows = rows(&format!("{LIST}{row}\n"));
-            let suspects = suspects(&rows);
+            let suspects = suspected_sums(&rows);
             assert_eq!(suspects.len(), 1, "{row}");
             assert!(suspects[0].what.contains(new), "{}", suspects[0]);
         }

@@ -28,7 +28,7 @@ pub struct UnitFinder<'a> {
     unit_index: UnitIndex<'a>,
     reader: PrecinctReader<'a>,
     /// A table with one row for each figure names the same unit many times in a row.
-    last: Option<(Precinct, RowSubject)>,
+    last_lookup: Option<(Precinct, RowSubject)>,
 }
 
 impl<'a> UnitFinder<'a> {
@@ -38,7 +38,7 @@ impl<'a> UnitFinder<'a> {
             roster,
             unit_index: UnitIndex::new(roster),
             reader: PrecinctReader::new(table, columns),
-            last: None,
+            last_lookup: None,
         }
     }
 
@@ -48,18 +48,21 @@ impl<'a> UnitFinder<'a> {
             line: 0,
             ..self.reader.read(row)
         };
-        let subject = match self.last.take() {
+        let subject = match self.last_lookup.take() {
             Some((last, subject)) if last == precinct => subject,
             Some(_) | None => self.look_up(row, &precinct),
         };
-        self.last = Some((precinct, subject.clone()));
+        self.last_lookup = Some((precinct, subject.clone()));
         subject
     }
 
     fn look_up(&self, row: Row<'_>, precinct: &Precinct) -> RowSubject {
         let matched = self.unit_index.find(precinct).or_else(|why| {
-            let others = [Some(without_noun(precinct)), self.with_county_id(precinct)];
-            others
+            let spellings = [
+                Some(without_prefix(precinct)),
+                self.with_county_id(precinct),
+            ];
+            spellings
                 .iter()
                 .flatten()
                 .find_map(|other| self.unit_index.find(other).ok())
@@ -67,11 +70,13 @@ impl<'a> UnitFinder<'a> {
         });
         match matched {
             Ok(unit) => RowSubject::Unit(unit),
-            Err(_) if !sums::split(std::slice::from_ref(precinct)).0.is_empty() => RowSubject::Sum,
+            Err(_) if !sums::separate(std::slice::from_ref(precinct)).0.is_empty() => {
+                RowSubject::Sum
+            }
             Err(_) if precinct.name.is_empty() && precinct.code.is_empty() => RowSubject::Unknown(
                 "no precinct is named; write its name or id in every row".to_owned(),
             ),
-            Err(why) => RowSubject::Unknown(self.reader.damage(row).unwrap_or(why)),
+            Err(why) => RowSubject::Unknown(self.reader.find_damage(row).unwrap_or(why)),
         }
     }
 
@@ -87,7 +92,7 @@ impl<'a> UnitFinder<'a> {
 }
 
 /// Tally's own tables write `Precinct 1-2` for `1-2`, which a spreadsheet would turn into a date.
-fn without_noun(precinct: &Precinct) -> Precinct {
+fn without_prefix(precinct: &Precinct) -> Precinct {
     let name = precinct.name.strip_prefix("Precinct ");
     Precinct {
         name: name.unwrap_or(&precinct.name).to_owned(),

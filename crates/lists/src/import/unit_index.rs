@@ -45,18 +45,18 @@ impl<'a> UnitIndex<'a> {
         } = precinct;
         let name = if name.is_empty() { code } else { name };
         let is_number = !name.contains(char::is_alphabetic);
-        let full = if is_number {
+        let full_name = if is_number {
             format!("{county} {name}")
         } else {
             name.clone()
         };
         let units_named = |name: &str| -> Vec<&'a Unit> {
             let units = self.names.get(&words(name)).into_iter().flatten().copied();
-            units.filter(|unit| self.is_in(unit, county)).collect()
+            units.filter(|unit| self.in_county(unit, county)).collect()
         };
-        let mut with_code = units_named(&format!("{full} {code}"));
-        with_code.retain(|unit| unit.name.ends_with(&format!("({code})")));
-        [with_code, units_named(name), units_named(&full)]
+        let mut coded_units = units_named(&format!("{full_name} {code}"));
+        coded_units.retain(|unit| unit.name.ends_with(&format!("({code})")));
+        [coded_units, units_named(name), units_named(&full_name)]
             .into_iter()
             .find(|units| !units.is_empty())
             .unwrap_or_default()
@@ -64,10 +64,10 @@ impl<'a> UnitIndex<'a> {
 
     pub(super) fn find(&self, precinct: &Precinct) -> Result<UnitId, String> {
         let by_id = self.by_id(precinct);
-        let agreeing = by_id
+        let agreeing_unit = by_id
             .iter()
             .find(|unit| self.check_agreement(unit, precinct).is_ok());
-        if let Some(unit) = agreeing.or_else(|| by_id.first()) {
+        if let Some(unit) = agreeing_unit.or_else(|| by_id.first()) {
             return self
                 .check_agreement(unit, precinct)
                 .map(|()| unit.id.clone());
@@ -94,7 +94,7 @@ impl<'a> UnitIndex<'a> {
 
     fn has_county(&self, county: &str) -> bool {
         let mut precincts = self.roster.units().filter(|unit| unit.county().is_some());
-        precincts.any(|unit| self.is_in(unit, county))
+        precincts.any(|unit| self.in_county(unit, county))
     }
 
     /// Refuses a row whose id, name and county belong to different precincts, as with a column that only counts rows.
@@ -107,7 +107,7 @@ impl<'a> UnitIndex<'a> {
         let is_id = precinct.name.eq_ignore_ascii_case(unit.id.as_str());
         let is_named = || self.by_name(precinct).contains(&unit);
         if (row_words == roster_words || is_id || is_short_form || is_named())
-            && self.is_in(unit, &precinct.county)
+            && self.in_county(unit, &precinct.county)
         {
             return Ok(());
         }
@@ -118,7 +118,7 @@ impl<'a> UnitIndex<'a> {
         ))
     }
 
-    pub(super) fn is_in(&self, unit: &Unit, county: &str) -> bool {
+    pub(super) fn in_county(&self, unit: &Unit, county: &str) -> bool {
         let area = unit.kind.area();
         let name = match &unit.kind {
             Kind::Precinct { county, .. } => self.roster.county(county),

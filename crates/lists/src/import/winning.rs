@@ -3,7 +3,7 @@
 use caucus::{Base, ColumnId, Method, Needs};
 use text::words;
 
-const NUMBERS: [&str; 12] = [
+const NUMBER_WORDS: [&str; 12] = [
     "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven",
     "twelve",
 ];
@@ -65,16 +65,16 @@ impl Winning {
         if let Some(refusal) = [seats, marks, needs].into_iter().find_map(other_method) {
             return Err(refusal);
         }
-        let count = |cell: &str| {
+        let parse_count = |cell: &str| {
             let plain = text::without_exponent(cell);
-            let whole = plain
+            let integer = plain
                 .as_deref()
                 .unwrap_or(cell)
                 .trim_end_matches(".0")
                 .trim_end_matches(",0");
-            match words(whole)
+            match words(integer)
                 .iter()
-                .filter_map(|word| number(word))
+                .filter_map(|word| small_number(word))
                 .collect::<Vec<_>>()[..]
             {
                 _ if words(cell).is_empty() => Ok(None),
@@ -86,8 +86,8 @@ impl Winning {
         };
         let needs = (!needs.is_empty()).then(|| Threshold::parse(needs));
         Ok(Self {
-            seats: count(seats)?,
-            marks: count(marks)?,
+            seats: parse_count(seats)?,
+            marks: parse_count(marks)?,
             needs: needs.transpose()?,
         })
     }
@@ -103,24 +103,25 @@ impl Winning {
             .split(['(', ')', '[', ']', ',', ':', ';', '–', '—'])
             .skip(1)
         {
-            let all = words(remark);
+            let remark_words = words(remark);
             let verbs = ["choose", "select", "pick", "mark", "elect"].into_iter();
-            let mut verbs = verbs.filter(|verb| all.first().is_some_and(|first| first == verb));
+            let mut verbs =
+                verbs.filter(|verb| remark_words.first().is_some_and(|first| first == verb));
             winning.marks = winning
                 .marks
-                .or_else(|| marks_after(&all, &[verbs.next()?]));
+                .or_else(|| marks_after(&remark_words, &[verbs.next()?]));
             winning.marks = winning
                 .marks
-                .or_else(|| marks_after(&all, &["vote", "por"]));
-            if let Some((count, rest)) = all.split_first()
+                .or_else(|| marks_after(&remark_words, &["vote", "por"]));
+            if let Some((count, rest)) = remark_words.split_first()
                 && matches!(
                     rest.concat().as_str(),
                     "seats" | "openseats" | "positions" | "vacancies" | "tobeelected" | "puestos"
                 )
             {
-                winning.seats = number(count);
+                winning.seats = small_number(count);
             }
-            let is_requirement = all.iter().any(|it| {
+            let is_requirement = remark_words.iter().any(|it| {
                 ["need", "requir", "majority"]
                     .iter()
                     .any(|stem| it.starts_with(stem))
@@ -190,10 +191,10 @@ impl Winning {
             let ballots = column("ballots")
                 .ok_or("its threshold needs the number of ballots; leave out --votes-only")?;
             // With several marks, the share of votes is that of the ballots which have a vote.
-            let subtracted = (!matches!(needs.base, Base::Room(_, None))).then(|| {
+            let blank_column = (!matches!(needs.base, Base::Room(_, None))).then(|| {
                 column("rejected").ok_or("its threshold leaves out blank ballots; give --blank-ballots, or add `of ballots`")
             });
-            needs.base = Base::Room(ballots, subtracted.transpose()?);
+            needs.base = Base::Room(ballots, blank_column.transpose()?);
         }
         Ok(Method::new(seats, marks, Some(needs))?)
     }
@@ -201,7 +202,7 @@ impl Winning {
 
 /// A warning if this name or cell speaks of a way of voting that cannot be counted.
 pub fn other_method(text: &str) -> Option<String> {
-    let names = [
+    let method_words = [
         "rank",
         "ranked",
         "stv",
@@ -212,7 +213,7 @@ pub fn other_method(text: &str) -> Option<String> {
         "cumulative",
         "instant",
     ];
-    words(text).iter().any(|word| names.contains(&word.as_str())).then(|| {
+    words(text).iter().any(|word| method_words.contains(&word.as_str())).then(|| {
         format!(
             "`{text}` suggests ranked or cumulative voting, which Tally cannot count: it adds up marks, and the most \
              marks win; count such a contest elsewhere"
@@ -225,7 +226,7 @@ fn marks_after(words: &[String], verb: &[&str]) -> Option<u8> {
     let rest = words.iter().skip(start).skip(verb.len());
     let mut rest = rest
         .filter(|word| !FILLER_WORDS.contains(&word.as_str()))
-        .map(|word| number(word));
+        .map(|word| small_number(word));
     // `1-3` and `1 to 3` allow three marks.
     match (rest.next()??, rest.next().flatten()) {
         (1, Some(max)) if rest.next().is_none() => Some(max),
@@ -233,9 +234,9 @@ fn marks_after(words: &[String], verb: &[&str]) -> Option<u8> {
     }
 }
 
-pub(super) fn number(word: &str) -> Option<u8> {
-    let spelled = (1..).zip(NUMBERS).find(|(_, name)| *name == word);
-    let number = spelled
+pub(super) fn small_number(word: &str) -> Option<u8> {
+    let spelled_number = (1..).zip(NUMBER_WORDS).find(|(_, name)| *name == word);
+    let number = spelled_number
         .map(|(number, _)| number)
         .or_else(|| word.parse().ok());
     number.filter(|number| (1..=64).contains(number))

@@ -7,8 +7,8 @@ use text::words;
 use super::profile::has_word;
 
 /// The words that end the name of an area, and those that begin it.
-const LAST_WORDS: &str = "county parish borough township twp district region ward";
-const FIRST_WORDS: &str = "condado municipio district ward";
+const AREA_SUFFIXES: &str = "county parish borough township twp district region ward";
+const AREA_PREFIXES: &str = "condado municipio district ward";
 
 /// What a text has in common with a heading.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,10 +28,12 @@ impl Wording {
                 .split(' ')
                 .find(|known| word.is_some_and(|word| word == known))
         };
-        let is_of = words.get(1).is_some_and(|word| word == "of");
-        let area = find_word(LAST_WORDS, words.last())
-            .or_else(|| find_word(FIRST_WORDS, words.first()))
-            .or_else(|| find_word("county city town village", words.first()).filter(|_| is_of));
+        let has_of_second = words.get(1).is_some_and(|word| word == "of");
+        let area = find_word(AREA_SUFFIXES, words.last())
+            .or_else(|| find_word(AREA_PREFIXES, words.first()))
+            .or_else(|| {
+                find_word("county city town village", words.first()).filter(|_| has_of_second)
+            });
         Self {
             area,
             is_county: matches!(area, Some("county" | "parish" | "condado")),

@@ -39,20 +39,20 @@ pub(super) struct Connection {
 #[derive(Debug, Default)]
 pub(super) struct Responses {
     /// The numbers that a search has found.
-    pub(super) found: Vec<u32>,
+    pub(super) uids: Vec<u32>,
     /// The reports about messages.
-    pub(super) messages: Vec<MessageEvent>,
+    pub(super) messages: Vec<FetchedMessage>,
     /// The flags that the folder can store, if the server names them.
     pub(super) permanent_flags: Option<Vec<String>>,
     /// The number for this state of the folder.
-    pub(super) validity: Option<u32>,
+    pub(super) uid_validity: Option<u32>,
 }
 
 /// A report about a message.
 #[derive(Debug, Default)]
-pub(super) struct MessageEvent {
+pub(super) struct FetchedMessage {
     /// Its number.
-    pub(super) number: Option<u32>,
+    pub(super) uid: Option<u32>,
     pub(super) flags: Vec<String>,
     /// The whole message.
     pub(super) body: Option<Vec<u8>>,
@@ -78,7 +78,7 @@ impl Connection {
             Response::Data { outcome, .. } => return Err(MailboxError::Closed(text_of(outcome))),
             _ => return Err(MailboxError::Closed("no greeting".to_owned())),
         }
-        let signing_in = async {
+        let sign_in_future = async {
             let session = match sign_in {
                 SignIn::Password(password) if user.is_ascii() && password.is_ascii() => {
                     client.login(user, password).await
@@ -102,7 +102,7 @@ impl Connection {
                 other => other.into(),
             })
         };
-        let session = with_timeout(RESPONSE_TIMEOUT, signing_in).await?;
+        let session = with_timeout(RESPONSE_TIMEOUT, sign_in_future).await?;
         Ok(Self { session })
     }
 
@@ -154,13 +154,17 @@ impl Connection {
 impl Responses {
     fn add(&mut self, answer: &Response<'_>) {
         match answer {
-            Response::MailboxData(MailboxDatum::Search(numbers)) => self.found.extend(numbers),
-            Response::Fetch(_, parts) => self.messages.push(MessageEvent::from_attributes(parts)),
+            Response::MailboxData(MailboxDatum::Search(numbers)) => self.uids.extend(numbers),
+            Response::Fetch(_, attributes) => self
+                .messages
+                .push(FetchedMessage::from_attributes(attributes)),
             Response::Data { outcome, .. } => match &outcome.code {
                 Some(ResponseCode::PermanentFlags(flags)) => {
                     self.permanent_flags = Some(to_strings(flags));
                 }
-                Some(ResponseCode::UidValidity(validity)) => self.validity = Some(*validity),
+                Some(ResponseCode::UidValidity(uid_validity)) => {
+                    self.uid_validity = Some(*uid_validity)
+                }
                 _ => {}
             },
             _ => {}
@@ -168,22 +172,22 @@ impl Responses {
     }
 }
 
-impl MessageEvent {
-    fn from_attributes(parts: &[AttributeValue<'_>]) -> Self {
-        let mut event = Self::default();
-        for part in parts {
-            match part {
-                AttributeValue::Uid(number) => event.number = Some(*number),
-                AttributeValue::Flags(flags) => event.flags = to_strings(flags),
+impl FetchedMessage {
+    fn from_attributes(attributes: &[AttributeValue<'_>]) -> Self {
+        let mut message = Self::default();
+        for attribute in attributes {
+            match attribute {
+                AttributeValue::Uid(uid) => message.uid = Some(*uid),
+                AttributeValue::Flags(flags) => message.flags = to_strings(flags),
                 AttributeValue::BodySection {
                     section: None,
                     data,
                     ..
-                } => event.body = Some(data.as_deref().unwrap_or_default().to_vec()),
+                } => message.body = Some(data.as_deref().unwrap_or_default().to_vec()),
                 _ => {}
             }
         }
-        event
+        message
     }
 }
 

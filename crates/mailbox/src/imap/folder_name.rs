@@ -4,15 +4,15 @@ use note::b64;
 
 /// A folder's name, quoted for a command.
 pub(super) fn quoted(name: &str) -> String {
-    let escaped = encoded(name).replace('\\', r"\\").replace('"', "\\\"");
+    let escaped = to_utf7(name).replace('\\', r"\\").replace('"', "\\\"");
     format!("\"{escaped}\"")
 }
 
-fn encoded(name: &str) -> String {
-    let (mut text, mut pending) = (String::new(), Vec::new());
+fn to_utf7(name: &str) -> String {
+    let (mut text, mut utf16_bytes) = (String::new(), Vec::new());
     for character in name.chars() {
         if matches!(character, ' '..='~') {
-            flush_base64(&mut text, &mut pending);
+            flush_base64(&mut text, &mut utf16_bytes);
             text.push(character);
             if character == '&' {
                 text.push('-');
@@ -20,19 +20,19 @@ fn encoded(name: &str) -> String {
         } else {
             let mut units = [0; 2];
             for unit in character.encode_utf16(&mut units) {
-                pending.extend_from_slice(&unit.to_be_bytes());
+                utf16_bytes.extend_from_slice(&unit.to_be_bytes());
             }
         }
     }
-    flush_base64(&mut text, &mut pending);
+    flush_base64(&mut text, &mut utf16_bytes);
     text
 }
 
 /// Writes the characters that are not ASCII, if there are any: base64 of UTF-16 without padding, and with
 /// a comma in place of a slash.
-fn flush_base64(text: &mut String, pending: &mut Vec<u8>) {
-    if !pending.is_empty() {
-        let base64 = b64::encode(std::mem::take(pending)).replace('/', ",");
+fn flush_base64(text: &mut String, utf16_bytes: &mut Vec<u8>) {
+    if !utf16_bytes.is_empty() {
+        let base64 = b64::encode(std::mem::take(utf16_bytes)).replace('/', ",");
         text.push('&');
         text.push_str(base64.trim_end_matches('='));
         text.push('-');

@@ -6,8 +6,8 @@ use note::Origin;
 use receipt::Election;
 
 /// The keyword and the folder of a log that was never recovered.
-const KEYWORD: &str = "$TallyTaken";
-const FOLDER: &str = "Tally taken";
+const DEFAULT_KEYWORD: &str = "$TallyTaken";
+const DEFAULT_FOLDER: &str = "Tally taken";
 
 /// The marks of one log.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,8 +21,8 @@ pub struct Marks {
 impl Default for Marks {
     fn default() -> Self {
         Self {
-            keyword: KEYWORD.to_owned(),
-            folder: FOLDER.to_owned(),
+            keyword: DEFAULT_KEYWORD.to_owned(),
+            folder: DEFAULT_FOLDER.to_owned(),
             earlier_folders: Vec::new(),
         }
     }
@@ -32,25 +32,25 @@ impl Marks {
     /// The marks of an election's newest log.
     pub fn of(election: &Election) -> Self {
         let manifests = election.versions().iter().map(receipt::Version::manifest);
-        let recovered = manifests.filter(|manifest| manifest.recovered.is_some());
-        recovered.fold(Self::default(), |earlier, manifest| {
-            earlier.recovered_as(&manifest.origin)
+        let recoveries = manifests.filter(|manifest| manifest.recovered.is_some());
+        recoveries.fold(Self::default(), |marks, manifest| {
+            marks.after_recovery(&manifest.origin)
         })
     }
 
-    pub(super) fn recovered_as(mut self, origin: &Origin) -> Self {
+    pub(super) fn after_recovery(mut self, origin: &Origin) -> Self {
         let hash = sha256(origin.as_str().as_bytes()).to_hex();
-        let (name, _) = hash.split_at(8.min(hash.len()));
+        let (suffix, _) = hash.split_at(8.min(hash.len()));
         self.earlier_folders.push(self.folder);
         Self {
-            keyword: format!("{KEYWORD}-{name}"),
-            folder: format!("{FOLDER} {name}"),
+            keyword: format!("{DEFAULT_KEYWORD}-{suffix}"),
+            folder: format!("{DEFAULT_FOLDER} {suffix}"),
             earlier_folders: self.earlier_folders,
         }
     }
 
     /// Whether these flags have the keyword. Some servers change its case.
-    pub(super) fn are_in(&self, flags: &[String]) -> bool {
+    pub(super) fn has_keyword(&self, flags: &[String]) -> bool {
         flags
             .iter()
             .any(|flag| flag.eq_ignore_ascii_case(&self.keyword))

@@ -101,7 +101,7 @@ pub enum MailboxError {
 }
 
 /// The longest pause that a server can ask for.
-const LONGEST_PAUSE: Duration = Duration::from_mins(15);
+const MAX_PAUSE: Duration = Duration::from_mins(15);
 
 /// The pause if a server throttles without naming one.
 const THROTTLE_PAUSE: Duration = Duration::from_mins(1);
@@ -115,14 +115,14 @@ impl MailboxError {
         };
         let text = text.to_lowercase();
         // Exchange Online: `Request is throttled. Suggested Backoff Time: 299910 milliseconds`
-        let suggested = text.split_once("backoff time:").and_then(|(_, rest)| {
+        let suggested_pause = text.split_once("backoff time:").and_then(|(_, rest)| {
             let milliseconds = rest.split_whitespace().next()?.parse().ok()?;
-            Some(Duration::from_millis(milliseconds).min(LONGEST_PAUSE))
+            Some(Duration::from_millis(milliseconds).min(MAX_PAUSE))
         });
         let is_throttled = ["throttled", "bandwidth limits", "[overquota]"]
             .iter()
             .any(|phrase| text.contains(phrase));
-        suggested.or_else(|| is_throttled.then_some(THROTTLE_PAUSE))
+        suggested_pause.or_else(|| is_throttled.then_some(THROTTLE_PAUSE))
     }
 }
 
@@ -139,30 +139,30 @@ pub struct Mailbox {
     connection: Connection,
     marks: Marks,
     marked_by: MarkedBy,
-    validity: u32,
+    uid_validity: u32,
     /// Messages that are known to be marked.
-    taken: BTreeSet<u32>,
+    marked_uids: BTreeSet<u32>,
 }
 
 impl Address {
     /// Reads `imaps://user@host:port/FOLDER`. A user's name may have an `@` of its own.
     pub fn parse(text: &str) -> Result<Self, MailboxError> {
-        let invalid = || MailboxError::Address(text.to_owned());
+        let address_error = || MailboxError::Address(text.to_owned());
         let (tls, rest) = match text.split_once("://") {
             Some(("imaps", rest)) => (true, rest),
             Some(("imap", rest)) => (false, rest),
-            _ => return Err(invalid()),
+            _ => return Err(address_error()),
         };
-        let (authority, folder) = rest.split_once('/').unwrap_or((rest, "INBOX"));
-        let (user, server) = authority.rsplit_once('@').ok_or_else(invalid)?;
+        let (user_and_host, folder) = rest.split_once('/').unwrap_or((rest, "INBOX"));
+        let (user, server) = user_and_host.rsplit_once('@').ok_or_else(address_error)?;
         let (host, port) = match server.rsplit_once(':') {
-            Some((host, port)) => (host, port.parse().map_err(|_| invalid())?),
+            Some((host, port)) => (host, port.parse().map_err(|_| address_error())?),
             None => (server, if tls { 993 } else { 143 }),
         };
         // A password is never sent over a network unencrypted.
         let is_loopback = matches!(host, "localhost" | "127.0.0.1" | "[::1]");
         if user.is_empty() || host.is_empty() || !(tls || is_loopback) {
-            return Err(invalid());
+            return Err(address_error());
         }
         Ok(Self {
             host: host.to_owned(),
@@ -195,13 +195,13 @@ impl Mailbox {
         let transport = connect(address, tls).await?;
         let mut connection = Connection::open(transport, &address.user, sign_in).await?;
         let folder = quoted(&address.folder);
-        let select = format!("SELECT {folder}");
-        let mut selected = connection.run(&select).await?;
+        let select_command = format!("SELECT {folder}");
+        let mut selected = connection.run(&select_command).await?;
         let marked_by = if keeps_keyword(&selected, &marks.keyword) {
             MarkedBy::Keyword
         } else {
             if restore_earlier_messages(&mut connection, &marks.earlier_folders, &folder).await? {
-                selected = connection.run(&select).await?;
+                selected = connection.run(&select_command).await?;
             }
             MarkedBy::Folder
         };
@@ -209,35 +209,36 @@ impl Mailbox {
             connection,
             marks,
             marked_by,
-            validity: selected.validity.unwrap_or_default(),
-            taken: BTreeSet::new(),
+            uid_validity: selected.uid_validity.unwrap_or_default(),
+            marked_uids: BTreeSet::new(),
         })
     }
 
     /// The server's number for this state of the folder: messages keep their numbers as long as it stays the same.
     pub const fn validity(&self) -> u32 {
-        self.validity
+        self.uid_validity
     }
 
     /// The numbers of messages that were not taken yet, the oldest first.
     pub async fn untaken(&mut self) -> Result<Vec<u32>, MailboxError> {
         // This makes the server report new messages.
         self.connection.run("NOOP").await?;
-        let mut found = self.connection.run("UID SEARCH ALL").await?.found;
-        found.sort_unstable();
-        found.retain(|number| !self.taken.contains(number));
+        let mut uids = self.connection.run("UID SEARCH ALL").await?.uids;
+        uids.sort_unstable();
+        uids.retain(|number| !self.marked_uids.contains(number));
         if self.marked_by == MarkedBy::Keyword {
-            for numbers in found.chunks(FLAGS_BATCH_SIZE) {
+            for numbers in uids.chunks(FLAGS_BATCH_SIZE) {
                 let numbers: Vec<String> = numbers.iter().map(u32::to_string).collect();
                 let command = format!("UID FETCH {} (FLAGS)", numbers.join(","));
                 let responses = self.connection.run(&command).await?;
                 let event = responses.messages.iter();
-                let marked = event.filter(|event| self.marks.are_in(&event.flags));
-                self.taken.extend(marked.filter_map(|event| event.number));
+                let marked = event.filter(|event| self.marks.has_keyword(&event.flags));
+                self.marked_uids
+                    .extend(marked.filter_map(|event| event.uid));
             }
-            found.retain(|number| !self.taken.contains(number));
+            uids.retain(|number| !self.marked_uids.contains(number));
         }
-        Ok(found)
+        Ok(uids)
     }
 
     /// A whole message; `None` if it was deleted or moved away.
@@ -261,8 +262,8 @@ impl Mailbox {
         match self.marked_by {
             MarkedBy::Keyword => {
                 let keyword = &self.marks.keyword;
-                let store = format!("UID STORE {number} +FLAGS.SILENT ({keyword})");
-                self.connection.run(&store).await?;
+                let store_command = format!("UID STORE {number} +FLAGS.SILENT ({keyword})");
+                self.connection.run(&store_command).await?;
             }
             MarkedBy::Folder => {
                 let folder = quoted(&self.marks.folder);
@@ -278,7 +279,7 @@ impl Mailbox {
                 }
             }
         }
-        self.taken.insert(number);
+        self.marked_uids.insert(number);
         Ok(())
     }
 }
@@ -296,8 +297,8 @@ async fn connect(
     let name = ServerName::try_from(address.host.clone())
         .map_err(|_| MailboxError::Address(address.host.clone()))?;
     let connecting = TlsConnector::from(tls).connect(name, stream);
-    let secured = async { connecting.await.map_err(MailboxError::Unreachable) };
-    Ok(Box::new(with_timeout(RESPONSE_TIMEOUT, secured).await?))
+    let tls_stream = async { connecting.await.map_err(MailboxError::Unreachable) };
+    Ok(Box::new(with_timeout(RESPONSE_TIMEOUT, tls_stream).await?))
 }
 
 /// Whether the selected folder stores a keyword. A server that does not name the flags that it stores,
@@ -312,20 +313,20 @@ fn keeps_keyword(selected: &Responses, keyword: &str) -> bool {
 /// and has none of their photographs. Returns whether there are earlier logs.
 async fn restore_earlier_messages(
     connection: &mut Connection,
-    earlier: &[String],
+    earlier_folders: &[String],
     folder: &str,
 ) -> Result<bool, MailboxError> {
-    for name in earlier {
+    for name in earlier_folders {
         match connection.run(&format!("SELECT {}", quoted(name))).await {
             Err(MailboxError::Refused { .. }) => continue,
             selected => drop(selected?),
         }
-        if !connection.run("UID SEARCH ALL").await?.found.is_empty() {
+        if !connection.run("UID SEARCH ALL").await?.uids.is_empty() {
             let move_command = format!("UID MOVE 1:* {folder}");
             connection
                 .run_within(MESSAGE_TIMEOUT, &move_command)
                 .await?;
         }
     }
-    Ok(!earlier.is_empty())
+    Ok(!earlier_folders.is_empty())
 }

@@ -71,7 +71,7 @@ async fn pause_is_the_time_that_exchange_suggests() {
 
 fn recovered() -> Marks {
     let origin = note::Origin::parse_election("tally.example/night/r2").unwrap();
-    Marks::default().recovered_as(&origin)
+    Marks::default().after_recovery(&origin)
 }
 
 /// Exchange keeps no keywords and refuses to search for them.

@@ -81,17 +81,13 @@ impl TokenFile {
 
     /// Requests a token. It is valid for about an hour, and needed only when a connection begins.
     pub async fn token(&self) -> Result<String, TokenError> {
-        let unreachable = |error: reqwest::Error| TokenError::Unreachable(root_cause(&error));
+        let to_error = |error: reqwest::Error| TokenError::Unreachable(root_cause(&error));
         let client = reqwest::Client::builder().timeout(RESPONSE_TIMEOUT).build();
-        let request = client.map_err(unreachable)?.post(self.token_url.clone());
+        let request = client.map_err(to_error)?.post(self.token_url.clone());
         let request = request.header(CONTENT_TYPE, "application/x-www-form-urlencoded");
-        let answer = request
-            .body(self.form())
-            .send()
-            .await
-            .map_err(unreachable)?;
+        let answer = request.body(self.form()).send().await.map_err(to_error)?;
         let status = answer.status();
-        let body = answer.bytes().await.map_err(unreachable)?;
+        let body = answer.bytes().await.map_err(to_error)?;
         let response: Option<TokenResponse> = serde_json::from_slice(&body).ok();
         match response {
             Some(TokenResponse {
@@ -114,18 +110,18 @@ impl TokenFile {
         };
         let mut form = self.token_url.clone();
         form.set_query(None);
-        let optional = [
+        let optional_fields = [
             ("client_secret", &self.client_secret),
             ("refresh_token", &self.refresh_token),
             ("scope", &self.scope),
         ];
-        let optional = optional
+        let optional_fields = optional_fields
             .into_iter()
             .filter_map(|(name, value)| Some((name, value.as_deref()?)));
         form.query_pairs_mut()
             .append_pair("grant_type", grant)
             .append_pair("client_id", &self.client_id)
-            .extend_pairs(optional);
+            .extend_pairs(optional_fields);
         form.query().unwrap_or_default().to_owned()
     }
 }

@@ -10,17 +10,17 @@ pub(super) struct Body {
     /// All its cells are empty if no header was found.
     pub(super) header: Record,
     /// How many of its names are known exactly.
-    pub(super) exact: usize,
+    pub(super) exact_hits: usize,
     pub(super) rows: Vec<Record>,
 }
 
 impl Body {
     /// Finds the header, and leaves out the rows that repeat it.
     pub(super) fn new(mut rows: Vec<Record>, matcher: HeaderMatcher<'_>) -> Self {
-        let detected = Header::find(&rows, matcher);
-        let end = detected.map_or(0, |header| header.index.saturating_add(1));
-        let mut above: Vec<Record> = rows.drain(..end).collect();
-        let header = above.pop().unwrap_or_else(|| {
+        let found_header = Header::find(&rows, matcher);
+        let data_start = found_header.map_or(0, |header| header.index.saturating_add(1));
+        let mut title_rows: Vec<Record> = rows.drain(..data_start).collect();
+        let header = title_rows.pop().unwrap_or_else(|| {
             let width = rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
             Record::new(1, vec![String::new(); width])
         });
@@ -28,11 +28,11 @@ impl Body {
         for row in &mut rows {
             row.unmerge(&header);
         }
-        let skipped = above.first().zip(above.last());
+        let skipped = title_rows.first().zip(title_rows.last());
         Self {
             skipped: skipped.map(|(first, last)| (first.line, last.line)),
             header,
-            exact: detected.map_or(0, |header| header.exact),
+            exact_hits: found_header.map_or(0, |header| header.exact_hits),
             rows,
         }
     }

@@ -27,9 +27,9 @@ pub(super) struct Header {
     /// Its index among the records.
     pub(super) index: usize,
     /// How many of its names are known exactly.
-    pub(super) exact: usize,
+    pub(super) exact_hits: usize,
     /// How many names it has.
-    names: usize,
+    name_count: usize,
 }
 
 impl Header {
@@ -43,34 +43,34 @@ impl Header {
 
     /// The larger, the likelier.
     pub(super) const fn rank(self) -> (usize, usize) {
-        (self.exact, self.names)
+        (self.exact_hits, self.name_count)
     }
 
     fn from_row(index: usize, records: &[Record], matcher: HeaderMatcher<'_>) -> Option<Self> {
         let record = records.get(index)?;
         // A printed report repeats its whole header on each page; data repeat single values.
-        let others: Vec<&Record> = records
+        let other_rows: Vec<&Record> = records
             .iter()
             .filter(|other| other.cells != record.cells)
             .collect();
         let is_repeated = |&(column, cell): &(usize, &str)| {
-            let mut others = others.iter();
-            others.any(|other| other.cells.get(column).is_some_and(|it| it == cell))
+            let mut other_rows = other_rows.iter();
+            other_rows.any(|other| other.cells.get(column).is_some_and(|it| it == cell))
         };
-        let exact = || {
+        let exact_hits = || {
             record
                 .values()
                 .filter(|(_, cell)| matcher(cell) == Some(Likeness::Exact))
         };
-        let names = record.values().count();
+        let name_count = record.values().count();
         let has_data = record
             .values()
             .any(|value| is_number(value.1) || is_repeated(&value));
-        let is_header = match exact().filter(|value| !is_repeated(value)).count() {
+        let is_header = match exact_hits().filter(|value| !is_repeated(value)).count() {
             0 => {
-                let mut above = records.iter().take(index);
+                let mut rows_above = records.iter().take(index);
                 !has_data
-                    && above.all(|title| title.values().count() < names)
+                    && rows_above.all(|title| title.values().count() < name_count)
                     && looks_like_header(record, records.get(index.saturating_add(1))?, matcher)
             }
             1 => !has_data,
@@ -78,8 +78,8 @@ impl Header {
         };
         is_header.then(|| Self {
             index,
-            exact: exact().count(),
-            names,
+            exact_hits: exact_hits().count(),
+            name_count,
         })
     }
 }

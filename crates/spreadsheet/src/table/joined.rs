@@ -11,7 +11,7 @@ use super::limits::Budget;
 use super::metadata::PendingWarning;
 use super::one_line;
 use super::record::{Record, cell};
-use super::workbook::{WorkbookSheet, listed_sheets, warnings};
+use super::workbook::{WorkbookSheet, sheet_list, warnings};
 use crate::error::{Limit, WorkbookError};
 
 /// The name of the added last column, which has each row's sheet.
@@ -21,7 +21,7 @@ const SHEET_COLUMN: &str = "Sheet";
 const MIN_LINES_PER_SHEET: u64 = 1_000;
 
 /// A sheet whose header is known.
-struct Part {
+struct SheetTable {
     name: String,
     number: u64,
     body: Body,
@@ -35,45 +35,45 @@ pub(super) fn join(
     sheets: Vec<WorkbookSheet>,
     matcher: HeaderMatcher<'_>,
 ) -> Result<(Body, Vec<String>), WorkbookError> {
-    let parts: Vec<Part> = sheets
+    let tables: Vec<SheetTable> = sheets
         .into_iter()
-        .map(|it| Part::new(it, matcher))
+        .map(|it| SheetTable::new(it, matcher))
         .collect();
-    let columns = usual_columns(&parts).ok_or(WorkbookError::NoColumnNames)?;
-    let (parts, others): (Vec<Part>, Vec<Part>) =
-        parts.into_iter().partition(|it| it.columns == columns);
-    let lines = lines_of_sheet(&parts);
-    let mut messages = Vec::from_iter(parts.last().map(|last| {
+    let columns = usual_columns(&tables).ok_or(WorkbookError::NoColumnNames)?;
+    let (tables, odd_sheets): (Vec<SheetTable>, Vec<SheetTable>) =
+        tables.into_iter().partition(|it| it.columns == columns);
+    let stride = line_stride(&tables);
+    let mut messages = Vec::from_iter(tables.last().map(|last| {
         let row = last.body.header.line.saturating_add(1);
         format!(
             "joined {} and added the column `{SHEET_COLUMN}`; a line such as {} is row {row} of sheet {}, `{}`",
-            listed_sheets(parts.iter().map(|it| &it.name)),
-            last.line(row, lines),
+            sheet_list(tables.iter().map(|it| &it.name)),
+            last.line(row, stride),
             last.number,
             last.name
         )
     }));
-    if !others.is_empty() {
-        let names = listed_sheets(others.iter().map(|it| &it.name));
+    if !odd_sheets.is_empty() {
+        let names = sheet_list(odd_sheets.iter().map(|it| &it.name));
         messages.push(format!("left out for other column names: {names}"));
     }
-    let titled = || parts.iter().filter(|it| it.body.skipped.is_some());
-    if titled().next().is_some() {
-        let names = listed_sheets(titled().map(|it| &it.name));
+    let titled_sheets = || tables.iter().filter(|it| it.body.skipped.is_some());
+    if titled_sheets().next().is_some() {
+        let names = sheet_list(titled_sheets().map(|it| &it.name));
         messages.push(format!(
             "skipped the rows above the column names in {names}"
         ));
     }
-    for part in &parts {
-        messages.extend(warnings(&part.name, &part.pending, &part.body, matcher));
+    for sheet in &tables {
+        messages.extend(warnings(&sheet.name, &sheet.pending, &sheet.body, matcher));
     }
-    Ok((stack(parts, lines)?, messages))
+    Ok((stack_sheets(tables, stride)?, messages))
 }
 
-impl Part {
+impl SheetTable {
     fn new(sheet: WorkbookSheet, matcher: HeaderMatcher<'_>) -> Self {
         let body = Body::new(sheet.records, matcher);
-        let mut columns: Vec<String> = body.header.values().map(|it| key(it.1)).collect();
+        let mut columns: Vec<String> = body.header.values().map(|it| column_key(it.1)).collect();
         columns.sort_unstable();
         Self {
             name: sheet.name,
@@ -84,65 +84,72 @@ impl Part {
         }
     }
 
-    const fn line(&self, row: u64, lines: u64) -> u64 {
-        self.number.saturating_mul(lines).saturating_add(row)
+    const fn line(&self, row: u64, stride: u64) -> u64 {
+        self.number.saturating_mul(stride).saturating_add(row)
     }
 
     /// The indexes of so many columns, in an order that is the same for all sheets with these names.
     fn order(&self, width: usize) -> Vec<usize> {
         let names = &self.body.header.cells;
         let mut order: Vec<usize> = (0..width).collect();
-        order.sort_by_cached_key(|column| key(names.get(*column).map_or("", String::as_str)));
+        order
+            .sort_by_cached_key(|column| column_key(names.get(*column).map_or("", String::as_str)));
         order
     }
 }
 
-fn key(name: &str) -> String {
+fn column_key(name: &str) -> String {
     normalize(&one_line(name))
 }
 
 /// The column names that the most sheets have. A summary may have more known names than the parts.
-fn usual_columns(parts: &[Part]) -> Option<Vec<String>> {
-    let mut sheets: BTreeMap<&[String], usize> = BTreeMap::new();
-    for part in parts {
-        *sheets.entry(part.columns.as_slice()).or_default() += 1;
+fn usual_columns(tables: &[SheetTable]) -> Option<Vec<String>> {
+    let mut counts: BTreeMap<&[String], usize> = BTreeMap::new();
+    for sheet in tables {
+        *counts.entry(sheet.columns.as_slice()).or_default() += 1;
     }
-    let named = parts.iter().filter(|part| !part.columns.is_empty());
-    let best = named.min_by_key(|part| {
-        let sheets = sheets.get(&part.columns.as_slice()).copied();
-        Reverse((part.body.exact > 0, sheets, part.body.exact))
+    let named = tables.iter().filter(|sheet| !sheet.columns.is_empty());
+    let best = named.min_by_key(|sheet| {
+        let counts = counts.get(&sheet.columns.as_slice()).copied();
+        Reverse((sheet.body.exact_hits > 0, counts, sheet.body.exact_hits))
     });
-    best.map(|part| part.columns.clone())
+    best.map(|sheet| sheet.columns.clone())
 }
 
 /// A power of ten above every row's number.
-fn lines_of_sheet(parts: &[Part]) -> u64 {
-    let last_rows = parts.iter().filter_map(|part| part.body.rows.last());
+fn line_stride(tables: &[SheetTable]) -> u64 {
+    let last_rows = tables.iter().filter_map(|sheet| sheet.body.rows.last());
     let last = last_rows.map(|row| row.line).max().unwrap_or(0);
-    let mut lines = MIN_LINES_PER_SHEET;
-    while lines <= last {
-        lines = lines.saturating_mul(10);
+    let mut stride = MIN_LINES_PER_SHEET;
+    while stride <= last {
+        stride = stride.saturating_mul(10);
     }
-    lines
+    stride
 }
 
 /// Puts the rows of all sheets below the header of the first.
-fn stack(parts: Vec<Part>, lines: u64) -> Result<Body, Limit> {
-    let widths = parts.iter().map(|part| part.body.header.cells.len());
+fn stack_sheets(tables: Vec<SheetTable>, stride: u64) -> Result<Body, Limit> {
+    let widths = tables.iter().map(|sheet| sheet.body.header.cells.len());
     let width = widths.max().unwrap_or(0);
-    let (mut header, target_order, exact) = parts
+    let (mut header, target_order, exact_hits) = tables
         .first()
-        .map(|it| (it.body.header.cells.clone(), it.order(width), it.body.exact))
+        .map(|it| {
+            (
+                it.body.header.cells.clone(),
+                it.order(width),
+                it.body.exact_hits,
+            )
+        })
         .unwrap_or_default();
     header.resize(width, String::new());
     header.push(SHEET_COLUMN.to_owned());
     let (mut rows, mut budget) = (Vec::new(), Budget::default());
-    for mut part in parts {
-        let count = part.body.rows.len().saturating_add(1);
-        let bytes = count.saturating_mul(part.name.len());
+    for mut sheet in tables {
+        let count = sheet.body.rows.len().saturating_add(1);
+        let bytes = count.saturating_mul(sheet.name.len());
         budget.spend(count.saturating_mul(header.len()), bytes)?;
-        let (order, name) = (part.order(width), cell(&part.name));
-        for mut row in std::mem::take(&mut part.body.rows) {
+        let (order, name) = (sheet.order(width), cell(&sheet.name));
+        for mut row in std::mem::take(&mut sheet.body.rows) {
             let mut cells = Vec::with_capacity(header.len());
             cells.resize(width, String::new());
             for (from, to) in order.iter().zip(&target_order) {
@@ -151,13 +158,13 @@ fn stack(parts: Vec<Part>, lines: u64) -> Result<Body, Limit> {
                 }
             }
             cells.push(name.clone());
-            rows.push(Record::new(part.line(row.line, lines), cells));
+            rows.push(Record::new(sheet.line(row.line, stride), cells));
         }
     }
     Ok(Body {
         skipped: None,
         header: Record::new(1, header),
-        exact,
+        exact_hits,
         rows,
     })
 }

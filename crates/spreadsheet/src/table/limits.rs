@@ -67,8 +67,8 @@ pub(super) fn read_limit() -> u64 {
 pub(super) fn check_archive(archive: &mut Archive<'_>) -> Result<(), WorkbookError> {
     let mut budget = Budget::default();
     for index in 0..archive.len() {
-        let part = archive.by_index(index).map_err(WorkbookError::damaged)?;
-        let size = io::copy(&mut part.take(read_limit()), &mut io::sink())
+        let entry = archive.by_index(index).map_err(WorkbookError::damaged)?;
+        let size = io::copy(&mut entry.take(read_limit()), &mut io::sink())
             .map_err(WorkbookError::damaged)?;
         budget.spend(0, usize::try_from(size).unwrap_or(usize::MAX))?;
     }
@@ -79,17 +79,17 @@ pub(super) fn check_archive(archive: &mut Archive<'_>) -> Result<(), WorkbookErr
 pub(super) fn check_text(text: &str, separator: u8) -> Result<(), Limit> {
     let (mut rows, mut cells, mut columns) = (0, 0, 1);
     // A quotation mark opens only at the start of a cell, or as the second half of `""`.
-    let (mut is_quoted, mut can_open) = (false, true);
+    let (mut is_quoted, mut can_open_quote) = (false, true);
     for &byte in text.as_bytes() {
-        if byte == b'"' && (is_quoted || can_open) {
-            (is_quoted, can_open) = (!is_quoted, true);
+        if byte == b'"' && (is_quoted || can_open_quote) {
+            (is_quoted, can_open_quote) = (!is_quoted, true);
         } else if is_quoted || (byte != separator && byte != b'\n') {
-            can_open = false;
+            can_open_quote = false;
         } else if byte == separator {
-            (columns, can_open) = (columns + 1, true);
+            (columns, can_open_quote) = (columns + 1, true);
             check_limit(columns, MAX_COLUMNS, Limit::Columns)?;
         } else {
-            (rows, cells, columns, can_open) = (rows + 1, cells + columns, 1, true);
+            (rows, cells, columns, can_open_quote) = (rows + 1, cells + columns, 1, true);
             check_rows_of_text(rows, cells)?;
         }
     }

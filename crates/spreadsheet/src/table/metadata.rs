@@ -9,13 +9,13 @@ use super::record::Record;
 const MAX_LISTED: usize = 8;
 
 /// The longest code of a format that only adds zeros and dashes.
-const LONGEST_CODE: usize = 32;
+const MAX_FORMAT_CODE: usize = 32;
 
 /// Words in the name of a column whose values are meant to be times.
 const TIME_WORDS: &str = "time end ends until date utc hora fin hasta termina";
 
 /// What a formula's cell has if the program that wrote it does not calculate.
-const UNCALCULATED: [&str; 3] = ["", "0", "00:00:00"];
+const UNCALCULATED_VALUES: [&str; 3] = ["", "0", "00:00:00"];
 
 /// A cell's row and column, from 0.
 pub(super) type Position = (usize, usize);
@@ -50,48 +50,48 @@ enum Topic {
 
 impl SheetMetadata {
     /// Notes a number if its format shows it with zeros or dashes that the value lacks.
-    pub(super) fn note_number(&mut self, position: Position, number: &str, code: Option<&str>) {
-        let formatted = match code {
-            Some(code) => formatted(number, code),
+    pub(super) fn note_number(&mut self, position: Position, number: &str, format: Option<&str>) {
+        let formatted = match format {
+            Some(format) => apply_format(number, format),
             None => self
                 .formats
                 .get(&position)
-                .and_then(|it| formatted(number, it)),
+                .and_then(|it| apply_format(number, it)),
         };
         if let Some(formatted) = formatted {
             let text = format!("`{formatted}` is read as `{number}`, without its format");
-            self.note(Topic::Numbers(position.1), position, text);
+            self.record_change(Topic::Numbers(position.1), position, text);
         }
     }
 
     /// Notes a time, which a spreadsheet also makes of a code such as `3:02`.
     pub(super) fn note_time(&mut self, position: Position, time: &str) {
         let text = format!("the value is read as the time `{time}`");
-        self.note(Topic::Times(position.1), position, text);
+        self.record_change(Topic::Times(position.1), position, text);
     }
 
-    fn note(&mut self, topic: Topic, position: Position, text: String) {
+    fn record_change(&mut self, topic: Topic, position: Position, text: String) {
         let (_, _, count) = self.changed.entry(topic).or_insert((position, text, 0));
         *count = count.saturating_add(1);
     }
 
     /// The doubts about a sheet that has these rows with values.
-    pub(super) fn pending(self, rows: &BTreeMap<usize, Record>) -> Vec<PendingWarning> {
-        let uncalculated = self.uncalculated(rows);
+    pub(super) fn into_warnings(self, rows: &BTreeMap<usize, Record>) -> Vec<PendingWarning> {
+        let formula_warning = self.formula_warning(rows);
         let hidden_rows = within_ranges(self.hidden_rows, rows.keys().copied());
         let hidden_rows = hidden_rows.into_iter().map(|row| (row + 1).to_string());
-        let mut filled = BTreeSet::new();
+        let mut filled_columns = BTreeSet::new();
         if !self.hidden_columns.is_empty() {
-            filled.extend(rows.values().flat_map(Record::values).map(|it| it.0));
+            filled_columns.extend(rows.values().flat_map(Record::values).map(|it| it.0));
         }
-        let hidden_columns = within_ranges(self.hidden_columns, filled.into_iter());
+        let hidden_columns = within_ranges(self.hidden_columns, filled_columns.into_iter());
         let of_sheet = [
             hidden_warning("row", &hidden_rows.collect::<Vec<_>>()),
             hidden_warning(
                 "column",
                 &hidden_columns.into_iter().map(letters).collect::<Vec<_>>(),
             ),
-            uncalculated,
+            formula_warning,
         ];
         let of_sheet = of_sheet.into_iter().flatten().map(|text| PendingWarning {
             topic: Topic::Sheet,
@@ -109,10 +109,10 @@ impl SheetMetadata {
     }
 
     /// If one formula has another value, a spreadsheet has calculated the sheet, and its zeros are true.
-    fn uncalculated(&self, rows: &BTreeMap<usize, Record>) -> Option<String> {
+    fn formula_warning(&self, rows: &BTreeMap<usize, Record>) -> Option<String> {
         let lacks_value = |(row, column): &Position| {
             let value = rows.get(row).and_then(|it| it.cells.get(*column));
-            value.is_none_or(|value| UNCALCULATED.contains(&value.as_str()))
+            value.is_none_or(|value| UNCALCULATED_VALUES.contains(&value.as_str()))
         };
         let first = *self.formulas.first()?;
         self.formulas.iter().all(lacks_value).then(|| {
@@ -135,7 +135,7 @@ impl PendingWarning {
     ) -> Option<String> {
         let name = |column: usize| header.cells.get(column).map_or("", String::as_str);
         let is_read = |column: usize| name(column).is_empty() || matcher(name(column)).is_some();
-        let matters = match self.topic {
+        let is_relevant = match self.topic {
             Topic::Sheet => true,
             Topic::Numbers(column) => is_read(column),
             Topic::Times(column) => {
@@ -144,23 +144,25 @@ impl PendingWarning {
                 is_read(column) && !known.any(|known| words.iter().any(|word| word == known))
             }
         };
-        matters.then(|| format!("sheet `{sheet}`, {}", self.text))
+        is_relevant.then(|| format!("sheet `{sheet}`, {}", self.text))
     }
 }
 
 /// Whether the code of a format has only zeros, dashes and a point, as `0000`, `00\-00` and `0.00` do.
-pub(super) fn is_padding(code: &str) -> bool {
-    (2..=LONGEST_CODE).contains(&code.len())
-        && code.chars().all(|character| "0.-\\\"".contains(character))
+pub(super) fn is_padding(format: &str) -> bool {
+    (2..=MAX_FORMAT_CODE).contains(&format.len())
+        && format
+            .chars()
+            .all(|character| "0.-\\\"".contains(character))
 }
 
 /// A number as its format shows it. `None` if it shows the same digits, or a count with decimals that are zero.
-fn formatted(number: &str, code: &str) -> Option<String> {
-    if !is_padding(code) || number.starts_with('-') {
+fn apply_format(number: &str, format: &str) -> Option<String> {
+    if !is_padding(format) || number.starts_with('-') {
         return None;
     }
-    let code = code.replace(['\\', '"'], "");
-    let (pattern, zeros) = code.split_once('.').unwrap_or((code.as_str(), ""));
+    let format = format.replace(['\\', '"'], "");
+    let (pattern, zeros) = format.split_once('.').unwrap_or((format.as_str(), ""));
     let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
     let mut digits = whole.chars().rev();
     let fill = |character: char| match character {
@@ -199,7 +201,7 @@ fn hidden_warning(noun: &str, names: &[String]) -> Option<String> {
     (!names.is_empty()).then(|| {
         format!(
             "{noun}{plural} {}: hidden, but read; delete what does not belong to the table",
-            listed(names)
+            short_list(names)
         )
     })
 }
@@ -223,7 +225,7 @@ fn letters(column: usize) -> String {
 }
 
 /// The first names, and how many follow.
-pub(super) fn listed(names: &[String]) -> String {
+pub(super) fn short_list(names: &[String]) -> String {
     let first = names.get(..MAX_LISTED).unwrap_or(names).join(", ");
     match names.len().saturating_sub(MAX_LISTED) {
         0 => first,
@@ -237,7 +239,7 @@ mod tests {
 
     #[test]
     fn shown_has_only_numbers_that_lost_signs() {
-        for (number, code, expected) in [
+        for (number, format, expected) in [
             ("1.1", "0.00", Some("1.10")),
             ("108", "0000", Some("0108")),
             ("102", "00\\-00", Some("01-02")),
@@ -249,9 +251,9 @@ mod tests {
             ("1.1", "General", None),
         ] {
             assert_eq!(
-                formatted(number, code).as_deref(),
+                apply_format(number, format).as_deref(),
                 expected,
-                "{number} {code}"
+                "{number} {format}"
             );
         }
     }

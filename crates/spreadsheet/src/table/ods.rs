@@ -8,13 +8,13 @@ use super::metadata::{Position, SheetMetadata, is_padding};
 use super::xml::{attribute, each_event};
 use crate::error::{Limit, WorkbookError};
 
-const TABLE: &str = "table:table";
-const ROW: &str = "table:table-row";
+const TABLE_TAG: &str = "table:table";
+const ROW_TAG: &str = "table:table-row";
 const COLUMNS_REPEATED: &str = "table:number-columns-repeated";
 
 /// The part of a sheet that has been read. Empty rows and cells after the last value take no memory.
 #[derive(Default)]
-struct Extent {
+struct SheetScan {
     /// The library skips a table without a name.
     has_name: bool,
     rows: usize,
@@ -26,55 +26,57 @@ struct Extent {
     /// The last column with a value in any row.
     width: usize,
     /// The cells that the budget already has.
-    cells: usize,
+    counted_cells: usize,
     /// How often the current cell's value is stored.
-    copies: usize,
+    cell_copies: usize,
     /// The current cell and its value, if that is a number.
-    number: Option<(Position, String)>,
+    current_number: Option<(Position, String)>,
     metadata: SheetMetadata,
 }
 
 /// The metadata of all sheets, in their order.
 pub(super) fn scan(
     archive: &mut Archive<'_>,
-    content: usize,
+    content_index: usize,
 ) -> Result<Vec<SheetMetadata>, WorkbookError> {
-    let (mut budget, mut extent) = (Budget::default(), Extent::default());
-    let (mut sheets, mut open) = (Vec::new(), Vec::new());
-    each_event(archive, content, |event| {
+    let (mut budget, mut sheet) = (Budget::default(), SheetScan::default());
+    let (mut sheets, mut open_tags) = (Vec::new(), Vec::new());
+    each_event(archive, content_index, |event| {
         if let Event::Start(tag) = event {
             // A table in a table, or a row in a row, would restart the count of the outer one.
             if let Some(name) = table_or_row(tag.name().into_inner()) {
-                if open.contains(&name) {
+                if open_tags.contains(&name) {
                     return Err(WorkbookError::Damaged);
                 }
-                open.push(name);
+                open_tags.push(name);
             }
-            extent.enter(tag, &mut budget)?;
+            sheet.enter(tag, &mut budget)?;
         } else if let Event::End(tag) = event
             && let Some(name) = table_or_row(tag.name().into_inner())
         {
-            open.pop();
-            if name == TABLE && extent.has_name {
-                sheets.push(std::mem::take(&mut extent).metadata);
+            open_tags.pop();
+            if name == TABLE_TAG && sheet.has_name {
+                sheets.push(std::mem::take(&mut sheet).metadata);
                 check_limit(sheets.len(), MAX_SHEETS, Limit::Sheets)?;
             }
         } else if let Event::Text(text) = event {
-            extent.note_format(text);
+            sheet.note_format(text);
         }
-        Ok(budget.spend(0, event.len().saturating_mul(extent.copies))?)
+        Ok(budget.spend(0, event.len().saturating_mul(sheet.cell_copies))?)
     })?;
     Ok(sheets)
 }
 
 fn table_or_row(name: &str) -> Option<&'static str> {
-    [TABLE, ROW].into_iter().find(|known| *known == name)
+    [TABLE_TAG, ROW_TAG]
+        .into_iter()
+        .find(|known| *known == name)
 }
 
-impl Extent {
+impl SheetScan {
     fn enter(&mut self, tag: &BytesStart<'_>, budget: &mut Budget) -> Result<(), WorkbookError> {
         match tag.name().into_inner() {
-            TABLE => {
+            TABLE_TAG => {
                 let name = tag.try_get_attribute("table:name");
                 *self = Self {
                     has_name: name.map_err(WorkbookError::damaged)?.is_some(),
@@ -83,24 +85,27 @@ impl Extent {
             }
             "table:table-column" => {
                 let first = self.described_columns;
-                self.described_columns = first.saturating_add(repeats(tag, COLUMNS_REPEATED)?);
+                self.described_columns = first.saturating_add(repeat_count(tag, COLUMNS_REPEATED)?);
                 if is_hidden(tag)? {
                     let last = self.described_columns.saturating_sub(1);
                     self.metadata.hidden_columns.push((first, last));
                 }
             }
-            ROW => {
+            ROW_TAG => {
                 let first = self.rows;
-                self.row_repeats = repeats(tag, "table:number-rows-repeated")?;
+                self.row_repeats = repeat_count(tag, "table:number-rows-repeated")?;
                 self.rows = first.saturating_add(self.row_repeats);
-                (self.columns, self.copies, self.row_has_value) = (0, 0, false);
+                (self.columns, self.cell_copies, self.row_has_value) = (0, 0, false);
                 if is_hidden(tag)? {
                     let last = self.rows.saturating_sub(1);
                     self.metadata.hidden_rows.push((first, last));
                 }
             }
             "table:table-cell" | "table:covered-table-cell" => self.enter_cell(tag, budget)?,
-            "text:s" => budget.spend(0, repeats(tag, "text:c")?.saturating_mul(self.copies))?,
+            "text:s" => budget.spend(
+                0,
+                repeat_count(tag, "text:c")?.saturating_mul(self.cell_copies),
+            )?,
             _ => {}
         }
         Ok(())
@@ -112,9 +117,9 @@ impl Extent {
         budget: &mut Budget,
     ) -> Result<(), WorkbookError> {
         let position = (self.rows.saturating_sub(self.row_repeats), self.columns);
-        let repeats = repeats(tag, COLUMNS_REPEATED)?;
-        self.columns = self.columns.saturating_add(repeats);
-        (self.copies, self.number) = (0, None);
+        let repeat_count = repeat_count(tag, COLUMNS_REPEATED)?;
+        self.columns = self.columns.saturating_add(repeat_count);
+        (self.cell_copies, self.current_number) = (0, None);
         if !has_value(tag) {
             return Ok(());
         }
@@ -124,22 +129,22 @@ impl Extent {
         if !std::mem::replace(&mut self.row_has_value, true) {
             budget.spend_rows(self.row_repeats)?;
         }
-        self.copies = repeats.saturating_mul(self.row_repeats);
+        self.cell_copies = repeat_count.saturating_mul(self.row_repeats);
         self.width = self.width.max(self.columns);
-        let cells = self.rows.saturating_mul(self.width);
-        budget.spend(cells.saturating_sub(self.cells), 0)?;
-        self.cells = cells;
+        let counted_cells = self.rows.saturating_mul(self.width);
+        budget.spend(counted_cells.saturating_sub(self.counted_cells), 0)?;
+        self.counted_cells = counted_cells;
         if !attribute(tag, "table:formula")?.is_empty() {
             self.metadata.formulas.push(position);
         }
         let value = attribute(tag, "office:value")?;
-        self.number = (!value.is_empty()).then(|| (position, value.into_owned()));
+        self.current_number = (!value.is_empty()).then(|| (position, value.into_owned()));
         Ok(())
     }
 
     /// A cell has the text that it shows. With a zero for each digit, that is the code of its format.
     fn note_format(&mut self, text: &str) {
-        if let Some((position, value)) = &self.number
+        if let Some((position, value)) = &self.current_number
             && value != text
         {
             let code = text.replace(|character: char| character.is_ascii_digit(), "0");
@@ -151,13 +156,13 @@ impl Extent {
 }
 
 /// At least 1, because the library also stores a row that is repeated 0 times.
-fn repeats(tag: &BytesStart<'_>, name: &str) -> Result<usize, WorkbookError> {
+fn repeat_count(tag: &BytesStart<'_>, name: &str) -> Result<usize, WorkbookError> {
     let value = attribute(tag, name)?;
     if value.is_empty() {
         return Ok(1);
     }
-    let repeats: usize = value.parse().map_err(WorkbookError::damaged)?;
-    Ok(repeats.max(1))
+    let repeat_count: usize = value.parse().map_err(WorkbookError::damaged)?;
+    Ok(repeat_count.max(1))
 }
 
 fn is_hidden(tag: &BytesStart<'_>) -> Result<bool, WorkbookError> {

@@ -75,10 +75,10 @@ pub(super) fn records(
             .position()
             .map_or((1, 0), |position| (position.line(), position.byte()));
         // The reader skips empty lines before a record, but reports the position before them.
-        let before = usize::try_from(byte).unwrap_or(usize::MAX);
-        let rest = text.as_bytes().iter().skip(before);
-        let empty = rest.take_while(|byte| **byte == b'\n').count();
-        let line = line.saturating_add(u64::try_from(empty).unwrap_or(u64::MAX));
+        let byte_offset = usize::try_from(byte).unwrap_or(usize::MAX);
+        let rest = text.as_bytes().iter().skip(byte_offset);
+        let empty_lines = rest.take_while(|byte| **byte == b'\n').count();
+        let line = line.saturating_add(u64::try_from(empty_lines).unwrap_or(u64::MAX));
         let cells = record.iter().map(cell).collect();
         Ok(Record::new(line, cells))
     })
@@ -94,8 +94,8 @@ pub(super) fn cell(text: &str) -> String {
     } else {
         text::name(text)
     };
-    let inner = text
+    let unquoted = text
         .strip_prefix("=\"")
         .and_then(|text| text.strip_suffix('"'));
-    inner.map(str::to_owned).unwrap_or(text)
+    unquoted.map(str::to_owned).unwrap_or(text)
 }

@@ -9,7 +9,7 @@ use super::header::{Header, HeaderMatcher, MAX_HEADER_ROWS};
 use super::joined::join;
 use super::limits::{self, MAX_COLUMNS, check_limit};
 use super::record::{Record, records};
-use super::workbook::{Workbook, WorkbookSheet, listed_sheets, warnings};
+use super::workbook::{Workbook, WorkbookSheet, sheet_list, warnings};
 use crate::error::{Limit, WorkbookError};
 
 /// The separators that spreadsheets use: usually a comma, a semicolon in countries with decimal commas,
@@ -20,7 +20,7 @@ const SEPARATORS: [u8; 3] = [b',', b';', b'\t'];
 const HEAD_BYTES: usize = 1 << 20;
 
 /// The name that joins the sheets of a workbook, unless one of them has it.
-const ALL: &str = "all";
+const ALL_SHEETS: &str = "all";
 
 /// A workbook with a sheet for each county may give the same warning for each.
 const MAX_WARNINGS: usize = 20;
@@ -44,19 +44,19 @@ impl Source {
         let start = text.get(..text.floor_char_boundary(HEAD_BYTES));
         let mut ranks = Vec::new();
         for separator in SEPARATORS {
-            let head = filled_records(start.unwrap_or(text), separator);
-            let head: Vec<Record> = head.take(MAX_HEADER_ROWS).flatten().collect();
-            let width = head.iter().map(|row| row.cells.len()).max();
+            let first_rows = filled_records(start.unwrap_or(text), separator);
+            let first_rows: Vec<Record> = first_rows.take(MAX_HEADER_ROWS).flatten().collect();
+            let width = first_rows.iter().map(|row| row.cells.len()).max();
             check_limit(width.unwrap_or(0), MAX_COLUMNS, Limit::Columns)?;
             // With the wrong separator a whole line is one cell, and may contain a known word.
-            let header = Header::find(&head, matcher)
+            let header = Header::find(&first_rows, matcher)
                 .map(Header::rank)
                 .filter(|rank| *rank != (0, 1));
-            let values = head.iter().flat_map(Record::values).count();
+            let values = first_rows.iter().flat_map(Record::values).count();
             ranks.push((separator, Reverse((header, values))));
         }
-        let best = ranks.into_iter().min_by_key(|(_, rank)| *rank);
-        let separator = best.map_or(b',', |(separator, _)| separator);
+        let best_rank = ranks.into_iter().min_by_key(|(_, rank)| *rank);
+        let separator = best_rank.map_or(b',', |(separator, _)| separator);
         limits::check_text(text, separator)?;
         Ok(separator)
     }
@@ -74,26 +74,28 @@ impl Source {
     /// Takes the chosen sheet, all sheets, or the one with the best header.
     pub(super) fn workbook(
         bytes: &[u8],
-        chosen: Option<&str>,
+        sheet_name: Option<&str>,
         matcher: HeaderMatcher<'_>,
     ) -> Result<(Self, Body), WorkbookError> {
         let Workbook { sheets, hidden } = Workbook::read(bytes)?;
         if sheets.is_empty() {
             return Err(WorkbookError::Empty);
         }
-        let joins = chosen.is_some_and(|name| is_same_name(name, ALL))
-            && !sheets.iter().any(|sheet| is_same_name(&sheet.name, ALL));
+        let joins = sheet_name.is_some_and(|name| is_same_name(name, ALL_SHEETS))
+            && !sheets
+                .iter()
+                .any(|sheet| is_same_name(&sheet.name, ALL_SHEETS));
         let (sheet, (body, mut warnings)) = if joins {
             (None, join(sheets, matcher)?)
         } else {
-            let (name, body, warnings) = one_sheet(sheets, chosen, matcher)?;
+            let (name, body, warnings) = choose_sheet(sheets, sheet_name, matcher)?;
             (Some(name), (body, warnings))
         };
-        let more = warnings.len().saturating_sub(MAX_WARNINGS);
+        let omitted = warnings.len().saturating_sub(MAX_WARNINGS);
         warnings.truncate(MAX_WARNINGS);
-        warnings.extend((more > 0).then(|| format!("warnings that are not shown: {more}")));
-        if !hidden.is_empty() && (joins || chosen.is_none()) {
-            let names = listed_sheets(hidden.iter());
+        warnings.extend((omitted > 0).then(|| format!("warnings that are not shown: {omitted}")));
+        if !hidden.is_empty() && (joins || sheet_name.is_none()) {
+            let names = sheet_list(hidden.iter());
             warnings.push(format!("hidden sheets are not read: {names}"));
         }
         Ok((Self::Workbook { warnings, sheet }, body))
@@ -133,30 +135,33 @@ fn is_same_name(one: &str, other: &str) -> bool {
 }
 
 /// A sheet with its name and its warnings. Equally good sheets may be parts of one list, so none of them is taken.
-fn one_sheet(
+fn choose_sheet(
     sheets: Vec<WorkbookSheet>,
-    chosen: Option<&str>,
+    sheet_name: Option<&str>,
     matcher: HeaderMatcher<'_>,
 ) -> Result<(String, Body, Vec<String>), WorkbookError> {
-    let rank =
-        |sheet: &WorkbookSheet| Header::find(&sheet.records, matcher).map(|header| header.exact);
-    let best = sheets.iter().filter_map(rank).max();
-    let (fitting, others): (Vec<WorkbookSheet>, Vec<WorkbookSheet>) =
-        sheets.into_iter().partition(|sheet| match chosen {
-            Some(chosen) => is_same_name(&sheet.name, chosen),
-            None => rank(sheet) == best,
+    let rank = |sheet: &WorkbookSheet| {
+        Header::find(&sheet.records, matcher).map(|header| header.exact_hits)
+    };
+    let best_rank = sheets.iter().filter_map(rank).max();
+    let (matches, other_sheets): (Vec<WorkbookSheet>, Vec<WorkbookSheet>) =
+        sheets.into_iter().partition(|sheet| match sheet_name {
+            Some(sheet_name) => is_same_name(&sheet.name, sheet_name),
+            None => rank(sheet) == best_rank,
         });
-    let names = |sheets: &[WorkbookSheet]| listed_sheets(sheets.iter().map(|sheet| &sheet.name));
-    let sheet = match <[WorkbookSheet; 1]>::try_from(fitting) {
+    let names = |sheets: &[WorkbookSheet]| sheet_list(sheets.iter().map(|sheet| &sheet.name));
+    let sheet = match <[WorkbookSheet; 1]>::try_from(matches) {
         Ok([sheet]) => sheet,
-        Err(none) if none.is_empty() => return Err(WorkbookError::NoSuchSheet(names(&others))),
+        Err(none) if none.is_empty() => {
+            return Err(WorkbookError::NoSuchSheet(names(&other_sheets)));
+        }
         Err(several) => return Err(WorkbookError::SeveralSheets(names(&several))),
     };
     let body = Body::new(sheet.records, matcher);
     let mut messages = Vec::new();
-    if chosen.is_none() && !others.is_empty() {
-        let (name, others) = (&sheet.name, names(&others));
-        messages.push(format!("read the sheet `{name}`, and not {others}"));
+    if sheet_name.is_none() && !other_sheets.is_empty() {
+        let (name, other_sheets) = (&sheet.name, names(&other_sheets));
+        messages.push(format!("read the sheet `{name}`, and not {other_sheets}"));
     }
     messages.extend(warnings(&sheet.name, &sheet.pending, &body, matcher));
     Ok((sheet.name, body, messages))

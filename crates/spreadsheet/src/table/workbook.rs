@@ -13,7 +13,7 @@ use zip::ZipArchive;
 use super::body::Body;
 use super::header::HeaderMatcher;
 use super::limits::{self, Budget, MAX_CELLS, MAX_COLUMNS, check_limit};
-use super::metadata::{PendingWarning, Position, SheetMetadata, listed};
+use super::metadata::{PendingWarning, Position, SheetMetadata, short_list};
 use super::record::{Record, cell};
 use super::{ods, xls, xlsx};
 use crate::error::{Limit, WorkbookError};
@@ -57,17 +57,17 @@ pub(super) fn warnings(
 }
 
 /// The first of these sheets, for a message.
-pub(super) fn listed_sheets<'a>(names: impl Iterator<Item = &'a String>) -> String {
-    listed(&names.map(|name| format!("`{name}`")).collect::<Vec<_>>())
+pub(super) fn sheet_list<'a>(names: impl Iterator<Item = &'a String>) -> String {
+    short_list(&names.map(|name| format!("`{name}`")).collect::<Vec<_>>())
 }
 
 fn read(bytes: &[u8]) -> Result<Workbook, WorkbookError> {
     let (mut reader, metadata) = open(bytes)?;
-    let all = reader.sheets_metadata().to_vec();
+    let sheet_entries = reader.sheets_metadata().to_vec();
     let (mut workbook, mut budget) = (Workbook::default(), Budget::default());
     let (mut number, mut names) = (0_u64, BTreeSet::new());
     let mut metadata = metadata.into_iter();
-    for calamine::Sheet { name, typ, visible } in all {
+    for calamine::Sheet { name, typ, visible } in sheet_entries {
         let mut metadata = metadata.next().unwrap_or_default();
         let has_cells = typ == SheetType::WorkSheet;
         if visible != SheetVisible::Visible {
@@ -84,7 +84,7 @@ fn read(bytes: &[u8]) -> Result<Workbook, WorkbookError> {
             workbook.sheets.push(WorkbookSheet {
                 name,
                 number,
-                pending: metadata.pending(&records),
+                pending: metadata.into_warnings(&records),
                 records: records.into_values().collect(),
             });
         }
@@ -125,15 +125,15 @@ fn records(
     budget: &mut Budget,
 ) -> Result<BTreeMap<usize, Record>, WorkbookError> {
     let mut rows: BTreeMap<usize, Record> = BTreeMap::new();
-    each_cell(reader, sheet, |(row, column), value, code| {
-        let text = text(value);
+    each_cell(reader, sheet, |(row, column), value, format_code| {
+        let text = cell_text(value);
         budget.spend(0, text.len())?;
         let text = cell(&text);
         if text.is_empty() {
             return Ok(());
         }
         if matches!(value, Data::Int(_) | Data::Float(_)) {
-            metadata.note_number((row, column), &text, code);
+            metadata.note_number((row, column), &text, format_code);
         } else if matches!(value, Data::DateTime(_) | Data::DurationIso(_)) && text.contains(':') {
             metadata.note_time((row, column), &text);
         }
@@ -202,9 +202,9 @@ fn each_cell(
             {
                 let style = cells.styles().get(style);
                 let format = style.and_then(|it| it.number_format.as_ref());
-                let code = format.map(|it| it.format_code.as_str());
+                let format_code = format.map(|it| it.format_code.as_str());
                 let value: Data = cell.get_value().clone().into();
-                visit(position(cell.get_position())?, &value, code)?;
+                visit(position(cell.get_position())?, &value, format_code)?;
             }
         }
         Sheets::Xls(_) | Sheets::Ods(_) => {
@@ -227,7 +227,7 @@ fn position((row, column): (u32, u32)) -> Result<Position, WorkbookError> {
 }
 
 /// A date stays recognisable as one, so that it is never taken for a count or a code.
-fn text(value: &Data) -> String {
+fn cell_text(value: &Data) -> String {
     match value {
         Data::Empty | Data::Int(_) | Data::Bool(_) | Data::Error(_) => value.to_string(),
         // Spreadsheets show 15 digits. A formula's result may differ from a whole number after them.

@@ -57,7 +57,7 @@ struct Globals {
 
 /// The metadata of all sheets, in their order.
 pub(super) fn scan(bytes: &[u8]) -> Result<Vec<SheetMetadata>, WorkbookError> {
-    let stream = stream(bytes).map_err(WorkbookError::damaged)?;
+    let stream = workbook_stream(bytes).map_err(WorkbookError::damaged)?;
     let globals = Globals::read(&stream)?;
     let mut budget = Budget::default();
     let mut sheets = Vec::new();
@@ -68,7 +68,7 @@ pub(super) fn scan(bytes: &[u8]) -> Result<Vec<SheetMetadata>, WorkbookError> {
     Ok(sheets)
 }
 
-fn stream(bytes: &[u8]) -> std::io::Result<Vec<u8>> {
+fn workbook_stream(bytes: &[u8]) -> std::io::Result<Vec<u8>> {
     let mut file = cfb::CompoundFile::open(Cursor::new(bytes))?;
     let name = if file.is_stream("Workbook") {
         "Workbook"
@@ -96,23 +96,23 @@ impl Globals {
     fn read(stream: &[u8]) -> Result<Self, WorkbookError> {
         let (mut globals, mut budget) = (Self::default(), Budget::default());
         globals.formats.insert(2, "0.00".to_owned());
-        let (mut strings, mut continued, mut code_start) = (Vec::new(), 0, 5);
+        let (mut strings, mut continued_kind, mut code_start) = (Vec::new(), 0, 5);
         for (kind, body) in records(stream).take_while(|(kind, _)| *kind != END) {
             match kind {
                 PASSWORD => return Err(WorkbookError::Damaged),
                 BEGIN if read_u16(body, 0) != UNICODE_VERSION => code_start = 3,
                 SHEET => globals.sheets.push(read_u32(body, 0)),
                 STYLE => globals.styles.push(read_u16(body, 2)),
-                FORMAT => globals.add_format(read_u16(body, 0), after(body, code_start)),
-                STRINGS => strings = vec![after(body, 8)],
-                CONTINUE if continued == STRINGS => {
+                FORMAT => globals.add_format(read_u16(body, 0), bytes_from(body, code_start)),
+                STRINGS => strings = vec![bytes_from(body, 8)],
+                CONTINUE if continued_kind == STRINGS => {
                     budget.spend(0, RECORD_BYTES)?;
                     strings.push(body);
                 }
                 _ => {}
             }
             if kind != CONTINUE {
-                continued = kind;
+                continued_kind = kind;
             }
             check_limit(globals.sheets.len(), MAX_SHEETS, Limit::Sheets)?;
         }
@@ -138,7 +138,7 @@ impl Globals {
         let mut metadata = SheetMetadata::default();
         // A chart has its own beginning and end within a sheet.
         let mut depth = 0_usize;
-        let (mut longest_formula, mut sharing) = (0_usize, 0_usize);
+        let (mut longest_formula, mut sharing_cells) = (0_usize, 0_usize);
         for (kind, body) in records(sheet) {
             budget.spend(0, body.len().saturating_add(4))?;
             match kind {
@@ -149,14 +149,14 @@ impl Globals {
                 SHARED_FORMULA | ARRAY => longest_formula = longest_formula.max(body.len()),
                 _ => {
                     // The library writes a shared formula out for each cell whose first token refers to it.
-                    let shares = kind == FORMULA && body.get(22) == Some(&1);
-                    sharing = sharing.saturating_add(usize::from(shares));
+                    let is_sharing = kind == FORMULA && body.get(22) == Some(&1);
+                    sharing_cells = sharing_cells.saturating_add(usize::from(is_sharing));
                     self.measure(kind, body, budget)?;
                     self.note_metadata(kind, body, &mut metadata);
                 }
             }
         }
-        budget.spend(0, sharing.saturating_mul(longest_formula))?;
+        budget.spend(0, sharing_cells.saturating_mul(longest_formula))?;
         Ok(metadata)
     }
 
@@ -188,14 +188,14 @@ impl Globals {
                 self.note_format((first, second), read_u16(body, 4), metadata);
             }
             NUMBERS => {
-                let numbers = after(body, 4).chunks(6).filter(|it| it.len() == 6);
+                let numbers = bytes_from(body, 4).chunks(6).filter(|it| it.len() == 6);
                 for (column, number) in (second..).zip(numbers) {
                     self.note_format((first, column), read_u16(number, 0), metadata);
                 }
             }
             MERGED => metadata
                 .merged
-                .extend(after(body, 2).chunks(8).map(|range| {
+                .extend(bytes_from(body, 2).chunks(8).map(|range| {
                     let [top, bottom, left, right] =
                         [0, 2, 4, 6].map(|offset| read_u16(range, offset));
                     ((top, left), (bottom, right))
@@ -211,6 +211,6 @@ impl Globals {
     }
 }
 
-fn after(body: &[u8], start: usize) -> &[u8] {
+fn bytes_from(body: &[u8], start: usize) -> &[u8] {
     body.get(start..).unwrap_or_default()
 }

@@ -2,49 +2,49 @@
 //! continue in the next record.
 
 /// The flags of a string: two bytes for each character, phonetic data, and runs of fonts.
-const WIDE: u8 = 0x01;
-const PHONETIC: u8 = 0x04;
-const RUNS: u8 = 0x08;
+const WIDE_FLAG: u8 = 0x01;
+const PHONETIC_FLAG: u8 = 0x04;
+const RUNS_FLAG: u8 = 0x08;
 
-struct Strings<'a> {
+struct StringReader<'a> {
     current: &'a [u8],
     records: std::vec::IntoIter<&'a [u8]>,
 }
 
 /// The characters of each string in the bodies of these records. It ends at a damaged string.
 pub(super) fn string_lengths(records: Vec<&[u8]>) -> impl Iterator<Item = usize> {
-    let mut strings = Strings {
+    let mut strings = StringReader {
         current: &[],
         records: records.into_iter(),
     };
     std::iter::from_fn(move || strings.next_length())
 }
 
-impl Strings<'_> {
+impl StringReader<'_> {
     fn next_length(&mut self) -> Option<usize> {
         while self.current.is_empty() {
             self.current = self.records.next()?;
         }
         let (length, flags) = (read_u16(self.current, 0), *self.current.get(2)?);
         self.skip(3)?;
-        let mut appended = 0_usize;
-        if flags & RUNS != 0 {
-            appended = read_u16(self.current, 0).saturating_mul(4);
+        let mut trailing_bytes = 0_usize;
+        if flags & RUNS_FLAG != 0 {
+            trailing_bytes = read_u16(self.current, 0).saturating_mul(4);
             self.skip(2)?;
         }
-        if flags & PHONETIC != 0 {
-            appended = appended.saturating_add(read_u32(self.current, 0));
+        if flags & PHONETIC_FLAG != 0 {
+            trailing_bytes = trailing_bytes.saturating_add(read_u32(self.current, 0));
             self.skip(4)?;
         }
         self.skip_characters(length, flags)?;
-        self.skip(appended)?;
+        self.skip(trailing_bytes)?;
         Some(length)
     }
 
     /// Each record that continues the characters states their width again.
     fn skip_characters(&mut self, mut remaining: usize, mut flags: u8) -> Option<()> {
         loop {
-            let width = if flags & WIDE == 0 { 1 } else { 2 };
+            let width = if flags & WIDE_FLAG == 0 { 1 } else { 2 };
             let in_record = remaining.min(self.current.len() / width);
             self.skip(in_record * width)?;
             remaining -= in_record;

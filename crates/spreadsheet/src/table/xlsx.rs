@@ -13,11 +13,11 @@ use crate::error::{Limit, WorkbookError};
 const STYLE_BYTES: usize = 400;
 
 /// The indexes of an archive's parts, by their [`normalize_path`].
-struct Parts(BTreeMap<Vec<u8>, usize>);
+struct ZipEntries(BTreeMap<Vec<u8>, usize>);
 
 /// The metadata of all sheets, in their order.
 pub(super) fn scan(archive: &mut Archive<'_>) -> Result<Vec<SheetMetadata>, WorkbookError> {
-    let parts = Parts(
+    let entries = ZipEntries(
         archive
             .file_names_raw()
             .map(normalize_path)
@@ -25,7 +25,7 @@ pub(super) fn scan(archive: &mut Archive<'_>) -> Result<Vec<SheetMetadata>, Work
             .collect(),
     );
     let mut main = String::new();
-    each_tag(archive, parts.require("_rels/.rels")?, |_, tag| {
+    each_tag(archive, entries.require("_rels/.rels")?, |_, tag| {
         if attribute(tag, "Type")?.ends_with("/relationships/officeDocument") {
             main = attribute(tag, "Target")?.into_owned();
         }
@@ -33,20 +33,20 @@ pub(super) fn scan(archive: &mut Archive<'_>) -> Result<Vec<SheetMetadata>, Work
     })?;
     let main = main.trim_start_matches('/');
     let (folder, file) = main.split_at(main.rfind('/').map_or(0, |slash| slash + 1));
-    if let Some(styles) = parts.find(&format!("{folder}styles.xml")) {
+    if let Some(styles) = entries.find(&format!("{folder}styles.xml")) {
         check_styles(archive, styles)?;
     }
-    let sheets = sheet_parts(archive, &parts, folder, file)?;
+    let sheets = sheet_entries(archive, &entries, folder, file)?;
     sheets
         .into_iter()
-        .map(|part| match part {
-            Some(part) => read_metadata(archive, part),
+        .map(|entry| match entry {
+            Some(entry) => read_metadata(archive, entry),
             None => Ok(SheetMetadata::default()),
         })
         .collect()
 }
 
-impl Parts {
+impl ZipEntries {
     fn find(&self, path: &str) -> Option<usize> {
         self.0.get(&normalize_path(path.as_bytes())).copied()
     }
@@ -58,21 +58,21 @@ impl Parts {
 
 /// The library finds a part in either case and with either slash.
 fn normalize_path(path: &[u8]) -> Vec<u8> {
-    let normal = |byte: &u8| match *byte {
+    let normalize_byte = |byte: &u8| match *byte {
         b'\\' => b'/',
         other => other.to_ascii_lowercase(),
     };
-    path.iter().map(normal).collect()
+    path.iter().map(normalize_byte).collect()
 }
 
 /// The library copies the name of a font and the code of a number format into each style.
-fn check_styles(archive: &mut Archive<'_>, part: usize) -> Result<(), WorkbookError> {
-    let (mut budget, mut longest) = (Budget::default(), 0_usize);
-    each_tag(archive, part, |name, tag| {
+fn check_styles(archive: &mut Archive<'_>, entry: usize) -> Result<(), WorkbookError> {
+    let (mut budget, mut longest_tag) = (Budget::default(), 0_usize);
+    each_tag(archive, entry, |name, tag| {
         match name {
-            "name" | "numFmt" => longest = longest.max(tag.len()),
+            "name" | "numFmt" => longest_tag = longest_tag.max(tag.len()),
             "font" | "fill" | "border" => budget.spend(0, STYLE_BYTES)?,
-            "xf" => budget.spend(0, STYLE_BYTES.saturating_add(longest))?,
+            "xf" => budget.spend(0, STYLE_BYTES.saturating_add(longest_tag))?,
             _ => {}
         }
         Ok(())
@@ -80,70 +80,72 @@ fn check_styles(archive: &mut Archive<'_>, part: usize) -> Result<(), WorkbookEr
 }
 
 /// The part of each sheet. No two sheets may have the same, because it was measured only once.
-fn sheet_parts(
+fn sheet_entries(
     archive: &mut Archive<'_>,
-    parts: &Parts,
+    entries: &ZipEntries,
     folder: &str,
     file: &str,
 ) -> Result<Vec<Option<usize>>, WorkbookError> {
     let mut targets: BTreeMap<String, usize> = BTreeMap::new();
-    let relationships = parts.require(&format!("{folder}_rels/{file}.rels"))?;
+    let relationships = entries.require(&format!("{folder}_rels/{file}.rels"))?;
     each_tag(archive, relationships, |_, tag| {
         let target = attribute(tag, "Target")?;
-        let part = match target.strip_prefix('/') {
-            Some(path) => parts.find(path),
-            None => parts.find(&format!("{folder}{target}")),
+        let entry = match target.strip_prefix('/') {
+            Some(path) => entries.find(path),
+            None => entries.find(&format!("{folder}{target}")),
         };
-        if let Some(part) = part {
-            targets.insert(attribute(tag, "Id")?.into_owned(), part);
+        if let Some(entry) = entry {
+            targets.insert(attribute(tag, "Id")?.into_owned(), entry);
         }
         Ok(())
     })?;
-    let (mut sheets, mut parts_seen) = (Vec::new(), BTreeSet::new());
-    let workbook = parts.require(&format!("{folder}{file}"))?;
+    let (mut sheets, mut entries_seen) = (Vec::new(), BTreeSet::new());
+    let workbook = entries.require(&format!("{folder}{file}"))?;
     each_tag(archive, workbook, |name, tag| {
         if name != "sheet" {
             return Ok(());
         }
         let mut attributes = tag.attributes().flatten();
         let id = attributes.find(|it| it.key.local_name().into_inner() == "id");
-        let part = id.and_then(|id| targets.get(&*id.value).copied());
-        if part.is_some_and(|part| !parts_seen.insert(part)) {
+        let entry = id.and_then(|id| targets.get(&*id.value).copied());
+        if entry.is_some_and(|entry| !entries_seen.insert(entry)) {
             return Err(WorkbookError::Damaged);
         }
-        sheets.push(part);
+        sheets.push(entry);
         Ok(check_limit(sheets.len(), MAX_SHEETS, Limit::Sheets)?)
     })?;
     Ok(sheets)
 }
 
-fn read_metadata(archive: &mut Archive<'_>, part: usize) -> Result<SheetMetadata, WorkbookError> {
+fn read_metadata(archive: &mut Archive<'_>, entry: usize) -> Result<SheetMetadata, WorkbookError> {
     let mut metadata = SheetMetadata::default();
     // From 1. A row or cell that does not state its place follows the one before.
     let (mut row, mut column) = (0_usize, 0_usize);
     // Rules for colours and for valid values have formulas too.
     let mut follows_cell = false;
-    each_tag(archive, part, |name, tag| {
+    each_tag(archive, entry, |name, tag| {
         match name {
             "row" => {
-                row = number(tag, "r")?.unwrap_or_else(|| row.saturating_add(1));
+                row = number_attr(tag, "r")?.unwrap_or_else(|| row.saturating_add(1));
                 column = 0;
                 if is_hidden(tag)? {
-                    metadata.hidden_rows.push((from_zero(row), from_zero(row)));
+                    metadata.hidden_rows.push((to_index(row), to_index(row)));
                 }
             }
             "col" if is_hidden(tag)? => {
-                if let (Some(first), Some(last)) = (number(tag, "min")?, number(tag, "max")?) {
-                    let range = (from_zero(first), from_zero(last));
+                if let (Some(first), Some(last)) =
+                    (number_attr(tag, "min")?, number_attr(tag, "max")?)
+                {
+                    let range = (to_index(first), to_index(last));
                     metadata.hidden_columns.push(range);
                 }
             }
             "c" => {
-                let stated = position(&attribute(tag, "r")?);
-                column = stated.map_or(column, |it| it.1).saturating_add(1);
+                let stated_position = position(&attribute(tag, "r")?);
+                column = stated_position.map_or(column, |it| it.1).saturating_add(1);
             }
-            "f" if follows_cell => metadata.formulas.push((from_zero(row), from_zero(column))),
-            "mergeCell" => metadata.merged.extend(corners(&attribute(tag, "ref")?)),
+            "f" if follows_cell => metadata.formulas.push((to_index(row), to_index(column))),
+            "mergeCell" => metadata.merged.extend(parse_range(&attribute(tag, "ref")?)),
             _ => {}
         }
         follows_cell = name == "c";
@@ -152,11 +154,11 @@ fn read_metadata(archive: &mut Archive<'_>, part: usize) -> Result<SheetMetadata
     Ok(metadata)
 }
 
-const fn from_zero(number: usize) -> usize {
+const fn to_index(number: usize) -> usize {
     number.saturating_sub(1)
 }
 
-fn number(tag: &BytesStart<'_>, name: &str) -> Result<Option<usize>, WorkbookError> {
+fn number_attr(tag: &BytesStart<'_>, name: &str) -> Result<Option<usize>, WorkbookError> {
     Ok(attribute(tag, name)?.parse().ok())
 }
 
@@ -166,7 +168,7 @@ fn is_hidden(tag: &BytesStart<'_>) -> Result<bool, WorkbookError> {
 }
 
 /// Reads `A3:A5`.
-fn corners(range: &str) -> Option<(Position, Position)> {
+fn parse_range(range: &str) -> Option<(Position, Position)> {
     let (first, last) = range.split_once(':')?;
     position(first).zip(position(last))
 }

@@ -11,11 +11,11 @@ use crate::error::WorkbookError;
 /// Visits the part with this index. `<a/>` is given as `<a>` and `</a>`.
 pub(super) fn each_event(
     archive: &mut Archive<'_>,
-    part: usize,
+    entry: usize,
     mut visit: impl FnMut(&Event<'_>) -> Result<(), WorkbookError>,
 ) -> Result<(), WorkbookError> {
-    let part = archive.by_index(part).map_err(WorkbookError::damaged)?;
-    let mut reader = quick_xml::Reader::from_reader(BufReader::new(part));
+    let entry = archive.by_index(entry).map_err(WorkbookError::damaged)?;
+    let mut reader = quick_xml::Reader::from_reader(BufReader::new(entry));
     reader.config_mut().expand_empty_elements = true;
     let mut buffer = Vec::new();
     loop {
@@ -33,10 +33,10 @@ pub(super) fn each_event(
 /// Visits the opening tags, each with its name without a prefix.
 pub(super) fn each_tag(
     archive: &mut Archive<'_>,
-    part: usize,
+    entry: usize,
     mut visit: impl FnMut(&str, &BytesStart<'_>) -> Result<(), WorkbookError>,
 ) -> Result<(), WorkbookError> {
-    each_event(archive, part, |event| {
+    each_event(archive, entry, |event| {
         if let Event::Start(tag) = event {
             visit(tag.local_name().into_inner(), tag)?;
         }
