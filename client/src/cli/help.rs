@@ -6,7 +6,7 @@ use clap::Command;
 use clap::error::{ContextKind, ContextValue};
 
 /// The commands, by when they are needed.
-const GROUPS: [(&str, &str); 8] = [
+const SECTIONS: [(&str, &str); 8] = [
     ("Start here", "rehearse election"),
     (
         "Before the night",
@@ -49,12 +49,12 @@ const SYNONYMS: [(&str, &str); 3] = [
 pub(super) fn grouped(tally: Command) -> Command {
     let bold = *tally.get_styles().get_header();
     // Scripts read the commands as the lines below `Commands:` that begin with two spaces, so headings have one.
-    let groups =
-        GROUPS.map(|(heading, names)| format!(" {bold}{heading}{bold:#}\n{}", rows(&tally, names)));
+    let sections = SECTIONS
+        .map(|(heading, names)| format!(" {bold}{heading}{bold:#}\n{}", rows(&tally, names)));
     tally.help_template(format!(
         "{{about}}\n\n{{usage-heading}} {{usage}}\n\n{bold}Commands:{bold:#}\n{}\n\
          {bold}Options:{bold:#}\n{{options}}{{after-help}}",
-        groups.join("\n")
+        sections.join("\n")
     ))
 }
 
@@ -66,19 +66,19 @@ fn rows(tally: &Command, names: &str) -> String {
         let about = tally.find_subcommand(name)?.get_about()?.clone();
         Some(Command::new(format!("{name:width$}")).about(about))
     });
-    let mut group = Command::new("")
+    let mut section = Command::new("")
         .subcommands(rows)
         .disable_help_subcommand(true)
         .max_term_width(super::HELP_WIDTH)
         .help_template("{subcommands}");
-    group.render_help().ansi().to_string()
+    section.render_help().ansi().to_string()
 }
 
 /// If the first word is no command, suggests commands with its meaning instead of those with a similar spelling.
 pub(super) fn suggest(tally: &Command, arguments: &[OsString], error: &mut clap::Error) {
     let mut words = arguments.iter().skip(1).filter_map(|word| word.to_str());
-    let first = words.find(|word| !word.starts_with('-'));
-    let Some(word) = first.filter(|word| tally.find_subcommand(word).is_none()) else {
+    let first_word = words.find(|word| !word.starts_with('-'));
+    let Some(word) = first_word.filter(|word| tally.find_subcommand(word).is_none()) else {
         return;
     };
     let synonyms = SYNONYMS.iter().filter(|(synonym, _)| *synonym == word);
@@ -107,7 +107,7 @@ mod tests {
     #[test]
     fn groups_list_every_command_once() {
         for command in Cli::command().get_subcommands() {
-            let listed = GROUPS.iter().flat_map(|(_, names)| names.split(' '));
+            let listed = SECTIONS.iter().flat_map(|(_, names)| names.split(' '));
             let times = listed.filter(|name| *name == command.get_name()).count();
             assert_eq!(times, 1, "{command}");
         }

@@ -158,7 +158,7 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let arguments: Vec<OsString> = arguments.into_iter().collect();
     let cli = match parse(&arguments) {
         Ok(cli) => cli,
-        Err(error) => return usage(&error, arguments.iter().any(|word| word == "--json")),
+        Err(error) => return print_usage(&error, arguments.iter().any(|word| word == "--json")),
     };
     let output = Output {
         json: cli.json,
@@ -176,16 +176,16 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
 
 /// Parses the command line. The grouped help is laid out only if clap has something to print.
 fn parse(arguments: &[OsString]) -> Result<Cli, clap::Error> {
-    Cli::try_parse_from(arguments).map_err(|plain| {
+    Cli::try_parse_from(arguments).map_err(|plain_error| {
         let grouped = help::grouped(Cli::command()).try_get_matches_from(arguments);
-        let mut error = grouped.err().unwrap_or(plain);
+        let mut error = grouped.err().unwrap_or(plain_error);
         help::suggest(&Cli::command(), arguments, &mut error);
         error
     })
 }
 
 /// Prints clap's message: help and version on standard output, anything else as an error.
-fn usage(error: &clap::Error, json: bool) -> ExitCode {
+fn print_usage(error: &clap::Error, json: bool) -> ExitCode {
     if error.use_stderr() && json {
         let text = error.render().to_string();
         let what = text

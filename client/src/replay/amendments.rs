@@ -7,27 +7,27 @@ use receipt::Leaf;
 use receipt::leaf::{Amendment, Role, RosterChange};
 
 use super::Error;
-use super::night::{ActPlayer, reason};
+use super::night::{Player, reason};
 
 /// Makes every kind of amendment once.
-pub(super) fn all(night: &mut ActPlayer<'_, '_>) -> Result<(), Error> {
-    added(night)?;
-    withdrawn(night)?;
-    merged(night)?;
-    closed(night)
+pub(super) fn play_all(player: &mut Player<'_, '_>) -> Result<(), Error> {
+    add_site(player)?;
+    withdraw_group(player)?;
+    merge_precincts(player)?;
+    close_site(player)
 }
 
 /// A satellite opens, its chair gets a key, and it reports.
-fn added(night: &mut ActPlayer<'_, '_>) -> Result<(), Error> {
-    let pool = night.roster.units().find_map(|unit| match &unit.kind {
+fn add_site(player: &mut Player<'_, '_>) -> Result<(), Error> {
+    let pool = player.roster.units().find_map(|unit| match &unit.kind {
         Kind::Satellite { pool } => Some((pool.clone(), unit.id.clone())),
         Kind::Precinct { .. } => None,
     });
-    let (Some((pool, model)), Ok(id)) = (pool, UnitId::parse("sat-added")) else {
+    let (Some((pool, template)), Ok(id)) = (pool, UnitId::parse("sat-added")) else {
         return Err(Error::TooSmall);
     };
     amend(
-        night,
+        player,
         "a site added",
         Amendment::Add(Unit {
             id: id.clone(),
@@ -35,68 +35,68 @@ fn added(night: &mut ActPlayer<'_, '_>) -> Result<(), Error> {
             name: "A site added on the night".to_owned(),
         }),
     )?;
-    let name = KeyName::parse(&format!("{}/{id}/a", night.desk.keys.election));
+    let name = KeyName::parse(&format!("{}/{id}/a", player.desk.keys.election));
     let key = SignerKey::from_seed(
         name.map_err(|_| Error::TooSmall)?,
         *b"the key of a site added at night",
     );
-    night.enrol(&id, &key)?;
-    let sheet = night.sheet(&model)?;
-    night.submit("the added site's report", &id, &[&key], sheet)
+    player.enrol(&id, &key)?;
+    let sheet = player.sheet(&template)?;
+    player.submit("the added site's report", &id, &[&key], sheet)
 }
 
 /// A group withdraws. From then on a precinct's cells of that group are flagged.
-fn withdrawn(night: &mut ActPlayer<'_, '_>) -> Result<(), Error> {
-    let unit = night.precinct()?;
-    let sheet = night.sheet(&unit)?;
-    let first = sheet.column(ColumnId::FIRST).iter();
-    let smallest = first
+fn withdraw_group(player: &mut Player<'_, '_>) -> Result<(), Error> {
+    let unit = player.precinct()?;
+    let sheet = player.sheet(&unit)?;
+    let counts = sheet.column(ColumnId::FIRST).iter();
+    let smallest = counts
         .filter(|(_, size)| *size > 0)
         .min_by_key(|(_, size)| *size);
     let group = smallest.and_then(|(cell, _)| cell.group.clone());
     let group = group.ok_or(Error::TooSmall)?;
-    amend(night, "a group withdrawn", Amendment::Withdraw(group))
+    amend(player, "a group withdrawn", Amendment::Withdraw(group))
 }
 
 /// Two precincts of one county meet as one.
-fn merged(night: &mut ActPlayer<'_, '_>) -> Result<(), Error> {
-    let from = night.precinct()?;
-    let county = night.county_of(&from);
+fn merge_precincts(player: &mut Player<'_, '_>) -> Result<(), Error> {
+    let from = player.precinct()?;
+    let county = player.county_of(&from);
     let into = loop {
-        let into = night.precinct()?;
-        if night.county_of(&into) == county {
+        let into = player.precinct()?;
+        if player.county_of(&into) == county {
             break into;
         }
     };
-    let elects = |unit: &UnitId| match night.roster.unit(unit).map(|unit| &unit.kind) {
+    let delegates_of = |unit: &UnitId| match player.roster.unit(unit).map(|unit| &unit.kind) {
         Some(Kind::Precinct { size, .. }) => Delegates::of_sum(size.unwrap_or(0)),
         Some(Kind::Satellite { .. }) | None => Delegates::ZERO,
     };
-    let delegates = elects(&from).checked_add(elects(&into));
+    let delegates = delegates_of(&from).checked_add(delegates_of(&into));
     let delegates = delegates.ok_or(Error::TooSmall)?;
-    night.void("met with another precinct", &from)?;
+    player.void("met with another precinct", &from)?;
     let merge = Amendment::Merge {
         from,
         into,
         delegates,
     };
-    amend(night, "two precincts merged", merge)
+    amend(player, "two precincts merged", merge)
 }
 
 /// A site closes because no caucus was held there.
-fn closed(night: &mut ActPlayer<'_, '_>) -> Result<(), Error> {
-    let unit = night.precinct()?;
-    night.void("nobody met there", &unit)?;
-    amend(night, "a site closed", Amendment::Close(unit))
+fn close_site(player: &mut Player<'_, '_>) -> Result<(), Error> {
+    let unit = player.precinct()?;
+    player.void("nobody met there", &unit)?;
+    amend(player, "a site closed", Amendment::Close(unit))
 }
 
 fn amend(
-    night: &mut ActPlayer<'_, '_>,
+    player: &mut Player<'_, '_>,
     what: &'static str,
     amendment: Amendment,
 ) -> Result<(), Error> {
-    let registrars = night.desk.keys.two(Role::Registrar)?;
-    night.desk.record(what, &registrars, |header| {
+    let registrars = player.desk.keys.two(Role::Registrar)?;
+    player.desk.record(what, &registrars, |header| {
         Leaf::Roster(RosterChange {
             header,
             amendment,

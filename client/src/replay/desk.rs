@@ -92,7 +92,7 @@ impl<'a> Desk<'a> {
         &mut self,
         what: &'static str,
         signers: &[&SignerKey],
-        leaf: impl FnOnce(Header) -> Leaf,
+        make_leaf: impl FnOnce(Header) -> Leaf,
     ) -> Result<Outcome, Error> {
         let header = Header {
             election: self.keys.election.clone(),
@@ -100,7 +100,7 @@ impl<'a> Desk<'a> {
             id: caucus::SubmissionId::from_bytes(self.random.id()),
             time: self.time,
         };
-        let leaf = leaf(header);
+        let leaf = make_leaf(header);
         let note = chair::sign(&leaf, signers)?;
         self.record_again(what, leaf.unit().cloned(), note)
     }
@@ -175,8 +175,8 @@ impl<'a> Desk<'a> {
         for index in 0..view.tree_size()?.get() {
             leaves.extend(view.leaf(LeafIndex::new(index))?);
         }
-        let again = ledger::replay(leaves, &self.bundle.files)?;
-        Ok(View::new(&again).results(Basis::Reported)?)
+        let state = ledger::replay(leaves, &self.bundle.files)?;
+        Ok(View::new(&state).results(Basis::Reported)?)
     }
 
     fn apply(

@@ -43,7 +43,7 @@ impl Keys {
         for role in Role::of_rules(election.latest().rules()) {
             people.insert(
                 role,
-                people_of(&folder.join("keys").join(role.to_string()))?,
+                read_keys(&folder.join("keys").join(role.to_string()))?,
             );
         }
         let chairs = folder.join("chairs");
@@ -83,33 +83,33 @@ impl Keys {
 
 /// Reads a unit's keys and telephone codes from the folder `chairs`.
 pub(crate) fn unit_keys(chairs: &Path, unit: &UnitId) -> Result<UnitKeys, Error> {
-    let file = |ending: &str| chairs.join(format!("{unit}.{ending}"));
+    let file = |extension: &str| chairs.join(format!("{unit}.{extension}"));
     Ok(UnitKeys {
-        a: signer(&file("key"))?,
-        b: signer(&file("b.key"))?,
-        s: signer(&file("s.key"))?,
-        vouchers: vouchers(&file("vouchers"))?,
+        a: read_key(&file("key"))?,
+        b: read_key(&file("b.key"))?,
+        s: read_key(&file("s.key"))?,
+        vouchers: read_vouchers(&file("vouchers"))?,
     })
 }
 
 /// The keys in a folder, in the order of their file names.
-fn people_of(folder: &Path) -> Result<Vec<SignerKey>, Error> {
-    let files = files_ending(folder, "key").map_err(|error| wrong(folder, &error))?;
-    files.iter().map(|file| signer(file)).collect()
+fn read_keys(folder: &Path) -> Result<Vec<SignerKey>, Error> {
+    let files = files_ending(folder, "key").map_err(|error| key_error(folder, &error))?;
+    files.iter().map(|file| read_key(file)).collect()
 }
 
-fn signer(file: &Path) -> Result<SignerKey, Error> {
-    let text = std::fs::read_to_string(file).map_err(|error| wrong(file, &error))?;
-    SignerKey::from_secret_text(text.trim_end()).map_err(|error| wrong(file, &error))
+fn read_key(file: &Path) -> Result<SignerKey, Error> {
+    let text = std::fs::read_to_string(file).map_err(|error| key_error(file, &error))?;
+    SignerKey::from_secret_text(text.trim_end()).map_err(|error| key_error(file, &error))
 }
 
-fn vouchers(file: &Path) -> Result<Vec<VoucherCode>, Error> {
-    let text = std::fs::read_to_string(file).map_err(|error| wrong(file, &error))?;
-    let parse = |line| VoucherCode::parse(line).map_err(|error| wrong(file, &error));
+fn read_vouchers(file: &Path) -> Result<Vec<VoucherCode>, Error> {
+    let text = std::fs::read_to_string(file).map_err(|error| key_error(file, &error))?;
+    let parse = |line| VoucherCode::parse(line).map_err(|error| key_error(file, &error));
     text.lines().map(parse).collect()
 }
 
-fn wrong(path: &Path, why: &dyn std::fmt::Display) -> Error {
+fn key_error(path: &Path, why: &dyn std::fmt::Display) -> Error {
     Error::Key {
         path: path.display().to_string(),
         why: why.to_string(),

@@ -12,12 +12,12 @@ use receipt::leaf::{
     Gate, Place, Review, Role, Scope, StatedReason, Submission, Void,
 };
 
-use super::sheets::{figures, first_report, one_more, photo};
+use super::sheets::{figures, first_report, photo, with_extra_voter};
 use super::{Desk, Error};
 
 /// The desk, and the units that no act has changed yet.
 #[derive(Debug)]
-pub(super) struct ActPlayer<'d, 'k> {
+pub(super) struct Player<'d, 'k> {
     pub(super) desk: &'d mut Desk<'k>,
     pub(super) roster: &'d Roster,
     precincts: IntoIter<UnitId>,
@@ -31,10 +31,10 @@ pub(super) enum Change {
     OneMore,
 }
 
-impl<'d, 'k> ActPlayer<'d, 'k> {
+impl<'d, 'k> Player<'d, 'k> {
     /// Takes all units of `roster`, which must have reported, in an order that depends on the seed.
     pub(super) fn new(desk: &'d mut Desk<'k>, roster: &'d Roster, seed: u64) -> Self {
-        let drawn = |satellite: bool| {
+        let shuffled_units = |satellite: bool| {
             let mut units: Vec<UnitId> = roster
                 .units()
                 .filter(|unit| matches!(unit.kind, Kind::Satellite { .. }) == satellite)
@@ -43,30 +43,30 @@ impl<'d, 'k> ActPlayer<'d, 'k> {
             units.sort_by_cached_key(|unit| sha256(format!("{seed} {unit}").as_bytes()));
             units.into_iter()
         };
-        ActPlayer {
+        Player {
             roster,
-            precincts: drawn(false),
-            satellites: drawn(true),
+            precincts: shuffled_units(false),
+            satellites: shuffled_units(true),
             desk,
         }
     }
 
     pub(super) fn precinct(&mut self) -> Result<UnitId, Error> {
-        self.next(|night| night.precincts.next())
+        self.draw_unit(|player| player.precincts.next())
     }
 
     pub(super) fn satellite(&mut self) -> Result<UnitId, Error> {
-        self.next(|night| night.satellites.next())
+        self.draw_unit(|player| player.satellites.next())
     }
 
     /// The next unit with more than 20 people in the final alignment.
-    fn next(&mut self, draw: impl Fn(&mut Self) -> Option<UnitId>) -> Result<UnitId, Error> {
+    fn draw_unit(&mut self, draw: impl Fn(&mut Self) -> Option<UnitId>) -> Result<UnitId, Error> {
         loop {
             let unit = draw(self).ok_or(Error::TooSmall)?;
             let sheet = self.desk.sheet(&unit)?;
             if sheet.is_some_and(|sheet| {
-                let last = sheet.column(ColumnId::FINAL).iter();
-                last.fold(0_u64, |sum, (_, size)| sum.saturating_add(*size)) > 20
+                let counts = sheet.column(ColumnId::FINAL).iter();
+                counts.fold(0_u64, |sum, (_, size)| sum.saturating_add(*size)) > 20
             }) {
                 return Ok(unit);
             }
@@ -85,16 +85,16 @@ impl<'d, 'k> ActPlayer<'d, 'k> {
         self.desk.head(unit)?.ok_or(Error::TooSmall)
     }
 
-    fn changed(&self, unit: &UnitId, change: Change) -> Result<caucus::Worksheet, Error> {
+    fn changed_sheet(&self, unit: &UnitId, change: Change) -> Result<caucus::Worksheet, Error> {
         let sheet = self.sheet(unit)?;
         Ok(match change {
             Change::None => sheet,
-            Change::OneMore => one_more(&sheet),
+            Change::OneMore => with_extra_voter(&sheet),
         })
     }
 
     pub(super) fn correct(&mut self, what: &'static str, unit: &UnitId) -> Result<(), Error> {
-        let sheet = one_more(&self.sheet(unit)?);
+        let sheet = with_extra_voter(&self.sheet(unit)?);
         let key = &self.desk.keys.unit(unit)?.a;
         self.submit(what, unit, &[key], sheet)
     }
@@ -119,13 +119,13 @@ impl<'d, 'k> ActPlayer<'d, 'k> {
     }
 
     /// Two operators take a report by telephone and check the unit's voucher.
-    pub(super) fn by_telephone(
+    pub(super) fn report_by_phone(
         &mut self,
         what: &'static str,
         unit: &UnitId,
         change: Change,
     ) -> Result<(), Error> {
-        let sheet = self.changed(unit, change)?;
+        let sheet = self.changed_sheet(unit, change)?;
         let voucher = self.desk.keys.unit(unit)?.vouchers.first().cloned();
         let operators = self.desk.keys.two(Role::Operator)?;
         self.desk.record(what, &operators, |header| {
@@ -139,12 +139,12 @@ impl<'d, 'k> ActPlayer<'d, 'k> {
     }
 
     /// Two operators enter other figures from the paper sheet.
-    pub(super) fn keyed_from_paper(
+    pub(super) fn report_by_paper(
         &mut self,
         what: &'static str,
         unit: &UnitId,
     ) -> Result<LeafHash, Error> {
-        let sheet = self.changed(unit, Change::OneMore)?;
+        let sheet = self.changed_sheet(unit, Change::OneMore)?;
         let operators = self.desk.keys.two(Role::Operator)?;
         let outcome = self.desk.record(what, &operators, |header| {
             let mut report = first_report(header, unit, sheet);
@@ -162,7 +162,7 @@ impl<'d, 'k> ActPlayer<'d, 'k> {
         key: &SignerKey,
         change: Change,
     ) -> Result<(), Error> {
-        let figures = figures(self.changed(unit, change)?).attested();
+        let figures = figures(self.changed_sheet(unit, change)?).attested();
         self.desk.record(what, &[key], |header| {
             Leaf::Attest(Box::new(Attest {
                 header,
@@ -175,8 +175,8 @@ impl<'d, 'k> ActPlayer<'d, 'k> {
     }
 
     pub(super) fn accept(&mut self, unit: &UnitId, code: FindingCode) -> Result<(), Error> {
-        let named = FindingName::parse(code.as_str()).into_iter().collect();
-        self.review("accepted by a reviewer", unit, Decision::Accept, named)
+        let findings = FindingName::parse(code.as_str()).into_iter().collect();
+        self.review("accepted by a reviewer", unit, Decision::Accept, findings)
     }
 
     pub(super) fn review(
@@ -255,12 +255,12 @@ impl<'d, 'k> ActPlayer<'d, 'k> {
         what: &'static str,
         unit: &UnitId,
         adopt: Answered,
-        leaf: impl Fn(Box<CountAgain>) -> Leaf,
+        make_leaf: impl Fn(Box<CountAgain>) -> Leaf,
     ) -> Result<(), Error> {
-        let sheet = self.changed(unit, Change::OneMore)?;
+        let sheet = self.changed_sheet(unit, Change::OneMore)?;
         let reviewers = self.desk.keys.two(Role::Reviewer)?;
         self.desk.record(what, &reviewers, |header| {
-            leaf(Box::new(CountAgain {
+            make_leaf(Box::new(CountAgain {
                 header,
                 unit: unit.clone(),
                 figures: figures(sheet),
@@ -292,11 +292,11 @@ impl<'d, 'k> ActPlayer<'d, 'k> {
         &mut self,
         what: &'static str,
         scope: Scope,
-        leaf: impl Fn(Gate) -> Leaf,
+        make_leaf: impl Fn(Gate) -> Leaf,
     ) -> Result<(), Error> {
         let publishers = self.desk.keys.two(Role::Publisher)?;
         self.desk.record(what, &publishers, |header| {
-            leaf(Gate {
+            make_leaf(Gate {
                 header,
                 scope,
                 reason: reason("decided by the two on duty"),
@@ -311,6 +311,6 @@ impl<'d, 'k> ActPlayer<'d, 'k> {
     clippy::expect_used,
     reason = "every reason here is a short line of printable characters"
 )]
-pub(super) fn reason(words: &str) -> StatedReason {
-    StatedReason::parse(words).expect("every reason in this file is valid")
+pub(super) fn reason(text: &str) -> StatedReason {
+    StatedReason::parse(text).expect("every reason in this file is valid")
 }

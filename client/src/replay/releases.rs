@@ -33,14 +33,18 @@ pub fn release(
     for arrival in arrivals(&step.snapshot) {
         let sheet = sheets.units.get(&arrival.unit);
         if let Some(sheet) = sheet.filter(|_| step.added.contains(&arrival.unit)) {
-            report(desk, &arrival.unit, sheet.clone())?;
+            send_report(desk, &arrival.unit, sheet.clone())?;
         }
     }
     compare(desk, rules, roster, &step.snapshot)
 }
 
 /// A unit's first report, signed by its chair.
-fn report(desk: &mut Desk<'_>, unit: &UnitId, worksheet: caucus::Worksheet) -> Result<(), Error> {
+fn send_report(
+    desk: &mut Desk<'_>,
+    unit: &UnitId,
+    worksheet: caucus::Worksheet,
+) -> Result<(), Error> {
     let key = &desk.keys.unit(unit)?.a;
     let leaf = |header| Leaf::from(first_report(header, unit, worksheet));
     desk.record("a report", &[key], leaf)?;
@@ -54,12 +58,12 @@ fn compare(
     snapshot: &Snapshot,
 ) -> Result<Vec<Mismatch>, Error> {
     let mut mismatches = Vec::new();
-    let mut check = |place: &str, group: &GroupId, published: String, here: String| {
-        if published != here {
+    let mut check = |area: &str, group: &GroupId, published: String, ours: String| {
+        if published != ours {
             mismatches.push(Mismatch {
-                place: place.to_owned(),
+                place: area.to_owned(),
                 group: group.clone(),
-                published_and_here: [published, here],
+                published_and_here: [published, ours],
             });
         }
     };
@@ -79,14 +83,14 @@ fn compare(
         let sdes = unit_sdes(unit, &sheet, &totals, roster, rules);
         for (group, cell) in &published.cells {
             let sde = sdes.get(group).map(|sde| sde.decimal(4));
-            let here = format!(
+            let ours = format!(
                 "{}/{}/{}",
                 sheet.number(ColumnId::FIRST, Some(group)),
                 sheet.number(ColumnId::FINAL, Some(group)),
                 sde.unwrap_or_default()
             );
-            let there = format!("{}/{}/{}", cell.first, cell.last, cell.sde);
-            check(id.as_str(), group, there, here);
+            let theirs = format!("{}/{}/{}", cell.first, cell.last, cell.sde);
+            check(id.as_str(), group, theirs, ours);
         }
     }
     let rows = desk.results()?.map(|results| results.statewide);
@@ -100,11 +104,12 @@ fn compare(
             cells.map(count).fold(0, u64::saturating_add)
         };
         let (first, last) = (sum(|cell| cell.first.get()), sum(|cell| cell.last.get()));
-        let reads = rules.award().map(AwardRules::reads);
-        let people = reads.map(|reads| (row.of(rules, &reads.first), row.of(rules, &reads.last)));
-        let (here_first, here_last) = people.unwrap_or_default();
-        let here = format!("{here_first}/{here_last}");
-        check("statewide", group, format!("{first}/{last}"), here);
+        let columns = rules.award().map(AwardRules::reads);
+        let counts =
+            columns.map(|columns| (row.of(rules, &columns.first), row.of(rules, &columns.last)));
+        let (own_first, own_last) = counts.unwrap_or_default();
+        let ours = format!("{own_first}/{own_last}");
+        check("statewide", group, format!("{first}/{last}"), ours);
     }
     Ok(mismatches)
 }

@@ -10,26 +10,26 @@ use caucus::{FindingCode, Roster};
 use receipt::Leaf;
 use receipt::leaf::{Answered, Close, Decision, Earlier, KeyReference, Revoke, Role, Scope};
 
-use super::night::{ActPlayer, Change, reason};
-use super::sheets::one_more;
+use super::night::{Change, Player, reason};
+use super::sheets::with_extra_voter;
 use super::{Desk, Error, amendments};
 
 /// Records the generated release at a desk where the units of `roster` have reported.
 pub fn seventh(desk: &mut Desk<'_>, roster: &Roster, seed: u64) -> Result<(), Error> {
-    let mut night = ActPlayer::new(desk, roster, seed);
-    night.corrections()?;
-    night.second_records()?;
-    night.reviews()?;
-    night.wrong_units()?;
-    night.counts_again()?;
-    night.keys()?;
-    amendments::all(&mut night)?;
-    night.gates_and_the_end()
+    let mut player = Player::new(desk, roster, seed);
+    player.correct_reports()?;
+    player.send_second_entries()?;
+    player.review_reports()?;
+    player.void_wrong_report()?;
+    player.dispute_and_recount()?;
+    player.replace_keys()?;
+    amendments::play_all(&mut player)?;
+    player.publish_and_close()
 }
 
-impl ActPlayer<'_, '_> {
+impl Player<'_, '_> {
     /// A chair corrects a precinct, and another chair a satellite, which changes its whole pool.
-    fn corrections(&mut self) -> Result<(), Error> {
+    fn correct_reports(&mut self) -> Result<(), Error> {
         for unit in [self.precinct()?, self.satellite()?] {
             self.correct("a correction", &unit)?;
         }
@@ -37,11 +37,11 @@ impl ActPlayer<'_, '_> {
     }
 
     /// The same unit by a second channel, with the same figures and with others.
-    fn second_records(&mut self) -> Result<(), Error> {
+    fn send_second_entries(&mut self) -> Result<(), Error> {
         let unit = self.precinct()?;
-        self.by_telephone("the same by telephone", &unit, Change::None)?;
+        self.report_by_phone("the same by telephone", &unit, Change::None)?;
         let unit = self.precinct()?;
-        self.by_telephone("other figures by telephone", &unit, Change::OneMore)?;
+        self.report_by_phone("other figures by telephone", &unit, Change::OneMore)?;
 
         let unit = self.precinct()?;
         let operator = self.desk.keys.one(Role::Operator)?;
@@ -56,9 +56,9 @@ impl ActPlayer<'_, '_> {
     }
 
     /// A reviewer accepts another record, asks a question, and puts a unit under review.
-    fn reviews(&mut self) -> Result<(), Error> {
+    fn review_reports(&mut self) -> Result<(), Error> {
         let unit = self.precinct()?;
-        let rival = self.keyed_from_paper("other figures from paper", &unit)?;
+        let rival = self.report_by_paper("other figures from paper", &unit)?;
         self.review("a rival taken", &unit, Decision::Take(rival), Vec::new())?;
         let unit = self.precinct()?;
         self.review("a question", &unit, Decision::Ask, Vec::new())?;
@@ -67,24 +67,24 @@ impl ActPlayer<'_, '_> {
     }
 
     /// A report under a wrong unit is voided and replaced by the right one, which is sent twice.
-    fn wrong_units(&mut self) -> Result<(), Error> {
-        let (unit, other) = (self.precinct()?, self.precinct()?);
-        let right = self.sheet(&unit)?;
-        let wrong = self.sheet(&other)?;
+    fn void_wrong_report(&mut self) -> Result<(), Error> {
+        let (unit, other_unit) = (self.precinct()?, self.precinct()?);
+        let right_sheet = self.sheet(&unit)?;
+        let wrong_sheet = self.sheet(&other_unit)?;
         let key = &self.desk.keys.unit(&unit)?.a;
-        self.submit("another unit's figures", &unit, &[key], wrong)?;
+        self.submit("another unit's figures", &unit, &[key], wrong_sheet)?;
         self.void("reported under a wrong unit", &unit)?;
-        self.submit("the right figures", &unit, &[key], right)?;
-        let sent = self.desk.notes().last().cloned();
-        if let Some(sent) = sent {
+        self.submit("the right figures", &unit, &[key], right_sheet)?;
+        let last_note = self.desk.notes().last().cloned();
+        if let Some(last_note) = last_note {
             self.desk
-                .record_again("the same note again", sent.unit, sent.note)?;
+                .record_again("the same note again", last_note.unit, last_note.note)?;
         }
         Ok(())
     }
 
     /// Disputes with and without effect, and recounts by the party.
-    fn counts_again(&mut self) -> Result<(), Error> {
+    fn dispute_and_recount(&mut self) -> Result<(), Error> {
         let unit = self.precinct()?;
         self.dispute("a dispute left open", &unit)?;
         let unit = self.precinct()?;
@@ -102,18 +102,18 @@ impl ActPlayer<'_, '_> {
     }
 
     /// A sealed spare is used and the chair's key is enrolled again; another key was stolen.
-    fn keys(&mut self) -> Result<(), Error> {
+    fn replace_keys(&mut self) -> Result<(), Error> {
         let unit = self.precinct()?;
         let keys = self.desk.keys.unit(&unit)?;
-        let sheet = one_more(&self.sheet(&unit)?);
+        let sheet = with_extra_voter(&self.sheet(&unit)?);
         self.submit("the spare key's report", &unit, &[&keys.b], sheet)?;
         self.enrol(&unit, &keys.a)?;
 
         let unit = self.precinct()?;
-        let stolen = self.desk.keys.unit(&unit)?.a.verifier();
+        let stolen_key = self.desk.keys.unit(&unit)?.a.verifier();
         let key = KeyReference {
-            name: stolen.name().clone(),
-            id: stolen.id(),
+            name: stolen_key.name().clone(),
+            id: stolen_key.id(),
         };
         let registrars = self.desk.keys.two(Role::Registrar)?;
         self.desk.record("a stolen key", &registrars, |header| {
@@ -129,14 +129,14 @@ impl ActPlayer<'_, '_> {
 
     /// Results are shown, and one county's are withheld. A published unit is corrected. A unit whose
     /// report was voided reports after the close.
-    fn gates_and_the_end(&mut self) -> Result<(), Error> {
-        let late = self.precinct()?;
-        let sheet = self.sheet(&late)?;
-        self.void("reported by a stranger", &late)?;
+    fn publish_and_close(&mut self) -> Result<(), Error> {
+        let late_unit = self.precinct()?;
+        let sheet = self.sheet(&late_unit)?;
+        self.void("reported by a stranger", &late_unit)?;
         self.gate("results shown", Scope::All, Leaf::Publish)?;
-        let published = self.precinct()?;
-        self.correct("a correction after publication", &published)?;
-        if let Some(county) = self.county_of(&published) {
+        let unit = self.precinct()?;
+        self.correct("a correction after publication", &unit)?;
+        if let Some(county) = self.county_of(&unit) {
             self.gate("a county held back", Scope::County(county), Leaf::Hold)?;
         }
         let publishers = self.desk.keys.two(Role::Publisher)?;
@@ -146,7 +146,7 @@ impl ActPlayer<'_, '_> {
                 reason: reason("all sites have reported but one"),
             })
         })?;
-        let key = &self.desk.keys.unit(&late)?.a;
-        self.submit("a late report", &late, &[key], sheet)
+        let key = &self.desk.keys.unit(&late_unit)?.a;
+        self.submit("a late report", &late_unit, &[key], sheet)
     }
 }

@@ -27,20 +27,20 @@ pub(super) fn first_report(header: Header, unit: &UnitId, worksheet: Worksheet) 
 }
 
 /// The sheet with one more person, who signed in and supported the largest group in both alignments.
-pub(super) fn one_more(sheet: &Worksheet) -> Worksheet {
-    let last = sheet.column(ColumnId::FINAL).iter();
-    let largest = last.max_by_key(|(_, size)| *size);
+pub(super) fn with_extra_voter(sheet: &Worksheet) -> Worksheet {
+    let counts = sheet.column(ColumnId::FINAL).iter();
+    let largest = counts.max_by_key(|(_, size)| *size);
     let largest = largest.and_then(|(cell, _)| cell.group.clone());
-    let joined = [
+    let cells = [
         (ColumnId::ATTENDEES, None),
         (ColumnId::FIRST, largest.clone()),
         (ColumnId::FINAL, largest),
     ];
-    let joined = joined.into_iter().map(|(column, group)| {
-        let before = sheet.number(column, group.as_ref());
-        (Cell { column, group }, before.saturating_add(1))
+    let cells = cells.into_iter().map(|(column, group)| {
+        let count = sheet.number(column, group.as_ref());
+        (Cell { column, group }, count.saturating_add(1))
     });
-    sheet.clone().with(joined)
+    sheet.clone().with(cells)
 }
 
 /// A photograph of a unit's sheet.

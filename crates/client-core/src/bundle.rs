@@ -84,13 +84,13 @@ fn manifests(bundle: &Bundle) -> Vec<(&BundledManifest, Manifest)> {
         Ok(Leaf::Manifest(manifest)) => Some(*manifest),
         Ok(_) | Err(_) => None,
     };
-    let mut found: Vec<_> = bundle
+    let mut parsed: Vec<_> = bundle
         .manifests
         .iter()
         .filter_map(|bundled| Some((bundled, read(bundled)?)))
         .collect();
-    found.sort_by_key(|(_, manifest)| manifest.version);
-    found
+    parsed.sort_by_key(|(_, manifest)| manifest.version);
+    parsed
 }
 
 /// The name for a file that this version is the first to use.
@@ -169,8 +169,8 @@ pub async fn fetch_newer(
 ) -> Result<Option<(Bundle, Election)>, FetchError> {
     let is_newer = |election: &Election| election.in_force_count() > known.in_force_count();
     let pin = Fingerprint::of(*known.genesis());
-    let found = fetch_matching(connections, pin, is_newer).await?;
-    Ok(Some(found).filter(|(_, election)| is_newer(election)))
+    let fetched = fetch_matching(connections, pin, is_newer).await?;
+    Ok(Some(fetched).filter(|(_, election)| is_newer(election)))
 }
 
 /// The first valid bundle that satisfies `is_enough`. If there is none, the valid one with the most
@@ -182,15 +182,15 @@ async fn fetch_matching(
 ) -> Result<(Bundle, Election), FetchError> {
     let mut best: Option<(Bundle, Election)> = None;
     let mut rejection = None;
-    let judge = |wire| match open(wire, fingerprint) {
-        Ok(found) if is_enough(&found.1) => Ok(found),
-        Ok(found) => {
-            let versions = found.1.versions().len();
+    let accept = |wire| match open(wire, fingerprint) {
+        Ok(fetched) if is_enough(&fetched.1) => Ok(fetched),
+        Ok(fetched) => {
+            let versions = fetched.1.versions().len();
             if best
                 .as_ref()
                 .is_none_or(|(_, best)| best.versions().len() < versions)
             {
-                best = Some(found);
+                best = Some(fetched);
             }
             Err(Trouble::Misbehaved("its bundle is not newer".to_owned()))
         }
@@ -200,8 +200,11 @@ async fn fetch_matching(
             Err(Trouble::Misbehaved(what))
         }
     };
-    let found = connections.any_that(connection::get_bundle, judge).await;
-    match (found.map_or_else(|error| best.ok_or(error), Ok), rejection) {
+    let fetched = connections.any_that(connection::get_bundle, accept).await;
+    match (
+        fetched.map_or_else(|error| best.ok_or(error), Ok),
+        rejection,
+    ) {
         (Ok((bundle, election)), _) => Ok(shown(connections, bundle, election).await),
         (Err(_), Some(rejection)) => Err(rejection),
         (Err(error), None) => Err(error.into()),

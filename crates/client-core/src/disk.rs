@@ -64,12 +64,12 @@ impl Directory {
     /// durable, because a note is not safe in a directory that a power cut removes.
     pub fn open(path: &Path) -> io::Result<Directory> {
         let path = std::path::absolute(path)?;
-        let missing: Vec<&Path> = path
+        let new_folders: Vec<&Path> = path
             .ancestors()
             .take_while(|folder| !folder.exists())
             .collect();
         std::fs::create_dir_all(&path)?;
-        for parent in missing.iter().filter_map(|folder| folder.parent()) {
+        for parent in new_folders.iter().filter_map(|folder| folder.parent()) {
             File::open(parent)?.sync_all()?;
         }
         Ok(Directory { path })
@@ -147,7 +147,7 @@ pub fn folder_of(file: &Path) -> &Path {
 pub fn files_ending(folder: &Path, extension: &str) -> io::Result<Vec<PathBuf>> {
     let entries = std::fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
     let mut files = entries.collect::<io::Result<Vec<_>>>()?;
-    files.retain(|file| file.extension().is_some_and(|found| found == extension));
+    files.retain(|file| file.extension().is_some_and(|it| it == extension));
     files.sort();
     Ok(files)
 }

@@ -38,8 +38,8 @@ impl Handed {
     /// Reads a receipt in any form; its first character decides which. Undoes the changes that mail
     /// programs and editors make to a text file.
     pub fn read(bytes: &[u8]) -> Result<Self, FormError> {
-        let written = as_written(bytes);
-        let bytes = written.as_ref();
+        let repaired = as_written(bytes);
+        let bytes = repaired.as_ref();
         match bytes.trim_ascii_start() {
             [b'{', ..] => from_json(bytes).map(Self::Whole),
             text @ [b'P', b'T', ..] => {
@@ -78,28 +78,28 @@ pub fn to_json(receipt: &UnverifiedReceipt, level: ReceiptLevel) -> String {
 
 /// Reads the JSON form.
 pub fn from_json(bytes: &[u8]) -> Result<UnverifiedReceipt, FormError> {
-    let bad = |what: &str| FormError::Json(what.to_owned());
+    let invalid = |what: &str| FormError::Json(what.to_owned());
     if bytes.len() > UnverifiedReceipt::MAX_BYTES.saturating_mul(2) {
-        return Err(bad("it is larger than any receipt"));
+        return Err(invalid("it is larger than any receipt"));
     }
     let json: ReceiptJson =
         serde_json::from_slice(bytes).map_err(|error| FormError::Json(error.to_string()))?;
     if json.format != ReceiptJson::FORMAT {
-        return Err(bad("its `format` is not precinct-tally/receipt/v1"));
+        return Err(invalid("its `format` is not precinct-tally/receipt/v1"));
     }
     if ReceiptLevel::parse(&json.level).is_none() {
-        return Err(bad("its `level` is neither receipt nor final"));
+        return Err(invalid("its `level` is neither receipt nor final"));
     }
     if json.inclusion.len() > MAX_PROOF_HASHES {
-        return Err(bad("more hashes than a proof can have"));
+        return Err(invalid("more hashes than a proof can have"));
     }
     let hashes = json
         .inclusion
         .iter()
         .map(|hash| b64::decode_hash(hash))
         .collect::<Option<_>>()
-        .ok_or_else(|| bad("`inclusion` is a list of hashes in base64"))?;
-    let entry = b64::decode(&json.entry).ok_or_else(|| bad("`entry` is not base64"))?;
+        .ok_or_else(|| invalid("`inclusion` is a list of hashes in base64"))?;
+    let entry = b64::decode(&json.entry).ok_or_else(|| invalid("`entry` is not base64"))?;
     let checkpoint = SignedCheckpoint::parse(json.checkpoint.as_bytes())
         .map_err(|error| FormError::Json(format!("the checkpoint: {error}")))?;
     let receipt = UnverifiedReceipt::build(

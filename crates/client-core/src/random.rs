@@ -75,8 +75,8 @@ impl Random for SeededRandom {
             let mut block = self.seed.to_vec();
             block.extend_from_slice(&self.counter.to_be_bytes());
             self.counter = self.counter.wrapping_add(1);
-            for (byte, fresh) in chunk.iter_mut().zip(sha256(&block).as_bytes()) {
-                *byte = *fresh;
+            for (byte, random_byte) in chunk.iter_mut().zip(sha256(&block).as_bytes()) {
+                *byte = *random_byte;
             }
         }
     }

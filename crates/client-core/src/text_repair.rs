@@ -17,22 +17,22 @@ pub fn as_written(bytes: &[u8]) -> Cow<'_, [u8]> {
     let Some(text) = text else {
         return Cow::Borrowed(bytes);
     };
-    let inner = text
+    let trimmed = text
         .trim_start_matches('\u{feff}')
         .trim_matches(['\n', '\r', '\t']);
-    let mut written = inner.replace("\r\n", "\n");
-    written.push('\n');
-    if written.as_bytes() == bytes {
+    let mut repaired = trimmed.replace("\r\n", "\n");
+    repaired.push('\n');
+    if repaired.as_bytes() == bytes {
         return Cow::Borrowed(bytes);
     }
-    Cow::Owned(written.into_bytes())
+    Cow::Owned(repaired.into_bytes())
 }
 
-fn utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Option<Cow<'_, str>> {
+fn utf16(bytes: &[u8], decode_unit: fn([u8; 2]) -> u16) -> Option<Cow<'_, str>> {
     let (pairs, []) = bytes.as_chunks::<2>() else {
         return None;
     };
-    let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
+    let units: Vec<u16> = pairs.iter().copied().map(decode_unit).collect();
     String::from_utf16(&units).ok().map(Cow::Owned)
 }
 

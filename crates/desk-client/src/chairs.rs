@@ -13,13 +13,13 @@ pub fn chair_lists(
     time: u64,
     registrar: &SignerKey,
 ) -> Result<Vec<DeskRequest>, NoteError> {
-    let list = |chairs| ChairList {
+    let make_list = |chairs| ChairList {
         election: election.id().to_string(),
         genesis: b64::encode_hash(election.genesis()),
         time,
         chairs,
     };
-    Ok(signed_in_parts(chairs, list, registrar)?
+    Ok(signed_in_parts(chairs, make_list, registrar)?
         .into_iter()
         .map(|note| DeskRequest::Chairs { note })
         .collect())

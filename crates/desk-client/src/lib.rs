@@ -105,24 +105,24 @@ struct UploadProgress {
 
 impl Desks {
     /// Opens the desks at these nodes, whose certificates must be signed by this authority (PEM).
-    pub fn open(nodes: &[NodeAddress], authority: &[u8]) -> Result<Self, reqwest::Error> {
-        let authority = reqwest::Certificate::from_pem(authority)?;
+    pub fn open(nodes: &[NodeAddress], ca_pem: &[u8]) -> Result<Self, reqwest::Error> {
+        let ca = reqwest::Certificate::from_pem(ca_pem)?;
         let client = reqwest::Client::builder()
-            .tls_certs_only([authority])
+            .tls_certs_only([ca])
             .https_only(true)
             .timeout(NODE_TIMEOUT)
             .no_proxy()
             .build()?;
         // Ask a node that is named twice only once, because answers are compared between nodes.
-        let mut unique: Vec<String> = Vec::with_capacity(nodes.len());
+        let mut urls: Vec<String> = Vec::with_capacity(nodes.len());
         for node in nodes.iter().map(|node| format!("https://{node}")) {
-            if !unique.contains(&node) {
-                unique.push(node);
+            if !urls.contains(&node) {
+                urls.push(node);
             }
         }
         Ok(Self {
             client,
-            nodes: unique,
+            nodes: urls,
             last_answered: Arc::default(),
         })
     }
@@ -191,16 +191,19 @@ impl Desks {
         let hash = sha256(bytes);
         let mut offset = 0;
         loop {
-            let rest = bytes.get(offset..).unwrap_or_default();
-            let part = rest.get(..IMAGE_PART_BYTES).unwrap_or(rest).to_vec();
+            let remaining = bytes.get(offset..).unwrap_or_default();
+            let chunk = remaining
+                .get(..IMAGE_PART_BYTES)
+                .unwrap_or(remaining)
+                .to_vec();
             let path = format!("/v1/images/{}/from/{offset}", hash.to_hex());
             let answer = self
-                .ask_any(|client, node| client.post(format!("{node}{path}")).body(part.clone()));
-            let received: UploadProgress = parse_answer(&answer.await?)?;
-            if received.stored {
+                .ask_any(|client, node| client.post(format!("{node}{path}")).body(chunk.clone()));
+            let progress: UploadProgress = parse_answer(&answer.await?)?;
+            if progress.stored {
                 return Ok(hash);
             }
-            offset = received.bytes;
+            offset = progress.bytes;
         }
     }
 
@@ -255,13 +258,13 @@ impl Desks {
         request: impl Fn(&reqwest::Client, &str) -> RequestBuilder,
     ) -> Result<Vec<u8>, NotDone> {
         let start = Instant::now();
-        let mut why = "there are no nodes".to_owned();
+        let mut last_error = "there are no nodes".to_owned();
         loop {
-            let first = self.last_answered.load(Ordering::Relaxed);
-            let nodes = self.nodes.iter().enumerate().cycle().skip(first);
+            let start_index = self.last_answered.load(Ordering::Relaxed);
+            let nodes = self.nodes.iter().enumerate().cycle().skip(start_index);
             for (index, node) in nodes.take(self.nodes.len()) {
                 match send_request(request(&self.client, node)).await {
-                    Err(NotDone::Unavailable(reason)) => why = format!("{node}: {reason}"),
+                    Err(NotDone::Unavailable(reason)) => last_error = format!("{node}: {reason}"),
                     result => {
                         self.last_answered.store(index, Ordering::Relaxed);
                         return result;
@@ -269,7 +272,7 @@ impl Desks {
                 }
             }
             if start.elapsed() > RETRY_BUDGET {
-                return Err(NotDone::Unavailable(why));
+                return Err(NotDone::Unavailable(last_error));
             }
             tokio::time::sleep(RETRY_PAUSE).await;
         }
@@ -322,19 +325,19 @@ const MAX_LIST_BYTES: usize = 7_500;
 /// Signs items as lists that each fit into a note. Without items there is one empty list.
 fn signed_in_parts<T: Clone, S: Signable>(
     items: Vec<T>,
-    list: impl Fn(Vec<T>) -> S,
+    make_list: impl Fn(Vec<T>) -> S,
     key: &SignerKey,
 ) -> Result<Vec<String>, NoteError> {
-    let (mut notes, mut part) = (Vec::new(), Vec::new());
+    let (mut notes, mut chunk) = (Vec::new(), Vec::new());
     for item in items {
-        part.push(item);
-        if part.len() > 1 && signed_text(&list(part.clone())).len() > MAX_LIST_BYTES {
-            let rest = part.split_off(part.len().saturating_sub(1));
-            notes.push(sign_note(&list(part), key)?);
-            part = rest;
+        chunk.push(item);
+        if chunk.len() > 1 && signed_text(&make_list(chunk.clone())).len() > MAX_LIST_BYTES {
+            let remaining = chunk.split_off(chunk.len().saturating_sub(1));
+            notes.push(sign_note(&make_list(chunk), key)?);
+            chunk = remaining;
         }
     }
-    notes.push(sign_note(&list(part), key)?);
+    notes.push(sign_note(&make_list(chunk), key)?);
     Ok(notes)
 }
 

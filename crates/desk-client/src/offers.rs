@@ -14,14 +14,14 @@ pub fn compare(node_offers: &[Vec<Offer>], majority: usize) -> (Vec<Offer>, Vec<
             continue;
         }
         visited.push(offer);
-        let nodes = node_offers
+        let node_count = node_offers
             .iter()
             .filter(|offers| offers.contains(offer))
             .count();
-        if nodes >= majority {
+        if node_count >= majority {
             agreed.push(offer.clone());
         } else {
-            disputed.push((offer.clone(), nodes));
+            disputed.push((offer.clone(), node_count));
         }
     }
     (agreed, disputed)

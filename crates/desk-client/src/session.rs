@@ -20,12 +20,12 @@ use super::{Desks, NotDone, sign_note};
 pub struct Session {
     desks: Desks,
     token: String,
-    proof: Option<Arc<Proof>>,
+    signer: Option<Arc<SessionSigner>>,
 }
 
 /// What signs the acts of a session.
 #[derive(Debug)]
-struct Proof {
+struct SessionSigner {
     election: String,
     genesis: String,
     session: SecretHash,
@@ -65,8 +65,8 @@ impl Session {
             card: SecretHash::of_card(&code),
         };
         let desk = desks.ask(None, &request).await?;
-        let proof = desk.me.is_some_and(|me| me.proven).then(|| {
-            Arc::new(Proof {
+        let signer = desk.me.is_some_and(|me| me.proven).then(|| {
+            Arc::new(SessionSigner {
                 election: new_session.election,
                 genesis: new_session.genesis,
                 session: new_session.session,
@@ -77,7 +77,7 @@ impl Session {
         Ok(Self {
             desks: desks.clone(),
             token,
-            proof,
+            signer,
         })
     }
 
@@ -89,13 +89,13 @@ impl Session {
 
     /// Whether every node checks that acts come from this session.
     pub const fn is_proven(&self) -> bool {
-        self.proof.is_some()
+        self.signer.is_some()
     }
 
     /// Does an act. If an answer is lost, the request is sent again, but a proven act is still done only once.
     pub async fn act(&self, act: Act) -> Result<Desk, NotDone> {
-        let request = match &self.proof {
-            Some(proof) => proof.sign(act)?,
+        let request = match &self.signer {
+            Some(signer) => signer.sign(act)?,
             None => DeskRequest::Act(act),
         };
         self.desks.ask(Some(&self.token), &request).await
@@ -107,7 +107,7 @@ impl Session {
     }
 }
 
-impl Proof {
+impl SessionSigner {
     fn sign(&self, act: Act) -> Result<DeskRequest, NotDone> {
         let act = SessionAct {
             election: self.election.clone(),

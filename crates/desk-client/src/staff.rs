@@ -61,7 +61,7 @@ impl Card {
     /// The card's entry, with its keys. The card's own key signs the one that signs for the person.
     fn entry_with_keys(&self, election: &Election) -> Result<ListedPerson, NoteError> {
         let card = card_key(&self.code);
-        let vouch = |key: SignerKey| {
+        let certify_key = |key: SignerKey| {
             let desk_key = DeskKey {
                 election: election.id().to_string(),
                 genesis: b64::encode_hash(election.genesis()),
@@ -69,7 +69,7 @@ impl Card {
             };
             sign_note(&desk_key, &card)
         };
-        let signing = self.signing_key(election).map(vouch).transpose()?;
+        let signing = self.signing_key(election).map(certify_key).transpose()?;
         Ok(ListedPerson {
             signing,
             ..self.entry(ListedCard::Key(card.verifier().to_string()))
@@ -125,12 +125,12 @@ fn signed_lists(
     time: Option<u64>,
     registrar: &SignerKey,
 ) -> Result<Vec<DeskRequest>, NoteError> {
-    let list = |people| Staff {
+    let make_list = |people| Staff {
         election: election.id().to_string(),
         genesis: b64::encode_hash(election.genesis()),
         time,
         people,
     };
-    let notes = signed_in_parts(people, list, registrar)?.into_iter();
+    let notes = signed_in_parts(people, make_list, registrar)?.into_iter();
     Ok(notes.map(|note| DeskRequest::Staff { note }).collect())
 }

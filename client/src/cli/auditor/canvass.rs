@@ -74,7 +74,7 @@ impl ShowCanvass {
         });
         canvass.units.sort_by(|one, next| one.area.cmp(&next.area));
         if self.csv {
-            output.say(&two_lines(&canvass));
+            output.say(&summary_text(&canvass));
             return print(&canvass.to_csv().or_fail(Exit::Failed, "cannot write CSV")?);
         }
         output.result("tally.canvass/v1", &canvass, || canvass_text(&canvass))
@@ -103,7 +103,7 @@ pub(crate) async fn fetch(connections: &Connections, local: bool) -> Outcome<Can
 
 /// How many precincts agree with paper, and whether the others could change an outcome. Each contest has a line between
 /// these two.
-pub(crate) fn two_lines(canvass: &Canvass) -> String {
+pub(crate) fn summary_text(canvass: &Canvass) -> String {
     let mut lines = vec![canvass.summary.clone()];
     let contests = canvass.contests.iter();
     lines.extend(contests.map(|it| format!("  {}: {}", it.contest_name, it.lead.in_words())));
@@ -112,16 +112,16 @@ pub(crate) fn two_lines(canvass: &Canvass) -> String {
 }
 
 fn canvass_text(canvass: &Canvass) -> String {
-    let mut parts = vec![counties_table(&canvass.counties)];
+    let mut sections = vec![counties_table(&canvass.counties)];
     if !canvass.units.is_empty() {
-        parts.push(units_table(&canvass.units));
+        sections.push(units_table(&canvass.units));
     }
     let is_listed = |state| canvass.units.iter().any(|unit| unit.paper == state);
     let steps = NEXT_STEPS.into_iter().filter(|(it, _)| is_listed(*it));
-    parts.push(steps.map(|(_, step)| step).collect::<Vec<_>>().join("\n"));
-    parts.push(two_lines(canvass));
-    parts.retain(|part| !part.is_empty());
-    parts.join("\n\n")
+    sections.push(steps.map(|(_, step)| step).collect::<Vec<_>>().join("\n"));
+    sections.push(summary_text(canvass));
+    sections.retain(|part| !part.is_empty());
+    sections.join("\n\n")
 }
 
 fn counties_table(counties: &[CanvassArea]) -> String {
@@ -159,6 +159,6 @@ fn units_table(units: &[CanvassUnit]) -> String {
 }
 
 fn parse_state(text: &str) -> Result<PaperState, String> {
-    let all = PaperState::ALL.map(PaperState::as_str).join(", ");
-    PaperState::parse(text).ok_or_else(|| format!("the states are {all}"))
+    let names = PaperState::ALL.map(PaperState::as_str).join(", ");
+    PaperState::parse(text).ok_or_else(|| format!("the states are {names}"))
 }

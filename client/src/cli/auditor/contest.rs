@@ -47,7 +47,7 @@ impl ContestFlag {
 }
 
 /// How a node begins its answer if the contest does not exist, or does not have the unit.
-const REFUSALS: [&str; 2] = ["the election has no contest `", "the contest `"];
+const REFUSAL_TEXTS: [&str; 2] = ["the election has no contest `", "the contest `"];
 
 /// Like [`trust::no_answer`], but a wrong contest is an error in the command line.
 pub(crate) fn no_answer(action: &str, error: &Error) -> Failure {
@@ -56,7 +56,7 @@ pub(crate) fn no_answer(action: &str, error: &Error) -> Failure {
     };
     for (_, node_error) in errors {
         if let Trouble::Misbehaved(why) = node_error
-            && REFUSALS.iter().any(|start| why.starts_with(start))
+            && REFUSAL_TEXTS.iter().any(|start| why.starts_with(start))
         {
             return Failure::new(Exit::Usage, format!("cannot {action}"))
                 .why(why)

@@ -241,7 +241,7 @@ fn log_text(head: &v1::ExportHead) -> String {
 
 fn single_file(downloads: Vec<ExportFile>) -> Outcome<ExportFile> {
     let [file] = <[ExportFile; 1]>::try_from(downloads)
-        .map_err(|_| incomplete("the node sent several files instead of one"))?;
+        .map_err(|_| incomplete_file("the node sent several files instead of one"))?;
     Ok(file)
 }
 
@@ -262,7 +262,7 @@ pub(in crate::cli) async fn download_all(
     while let Some(chunk) = stream
         .message()
         .await
-        .map_err(|status| incomplete(status.message()))?
+        .map_err(|status| incomplete_file(status.message()))?
     {
         downloads.extend(chunk.head.map(|head| (head, Vec::new())));
         if let Some((_, bytes)) = downloads.last_mut() {
@@ -270,12 +270,12 @@ pub(in crate::cli) async fn download_all(
         }
     }
     if downloads.is_empty() {
-        return Err(incomplete("the node sent no file"));
+        return Err(incomplete_file("the node sent no file"));
     }
     Ok(downloads)
 }
 
-fn incomplete(why: &str) -> Failure {
+fn incomplete_file(why: &str) -> Failure {
     Failure::new(Exit::NoAnswer, "the file is incomplete").why(why)
 }
 
@@ -290,8 +290,8 @@ impl CheckExport {
             if is_valid {
                 return format!("{file}: no problems found");
             }
-            let (number, list) = (problems.len(), problems.join("\n  "));
-            format!("{file}: {number} problems\n  {list}")
+            let (count, list) = (problems.len(), problems.join("\n  "));
+            format!("{file}: {count} problems\n  {list}")
         })?;
         Ok(Exit::Invalid.unless(is_valid))
     }

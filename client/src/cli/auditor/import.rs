@@ -26,7 +26,7 @@ use crate::replay::{self, Desk, Keys, Mismatch, Noted, Standings};
 /// by one.
 const MAX_IN_FLIGHT: usize = 32;
 /// The time in an election that is made for a replay in memory: the evening of 3 February 2020.
-const EVENING: u64 = 1_580_776_200;
+const CAUCUS_START: u64 = 1_580_776_200;
 
 /// Replay a past night's releases. For a list of precincts use `tally election import`.
 #[derive(Debug, Args)]
@@ -58,7 +58,7 @@ pub(crate) struct ImportReleases {
     #[command(flatten)]
     network: Network,
     #[command(flatten)]
-    kept: OutboxFolder,
+    outbox: OutboxFolder,
 }
 
 /// A release that was replayed, and the results after it.
@@ -108,8 +108,8 @@ impl ImportReleases {
         let notes = replayer.notes().split_at_checked(report_count);
         let (reports, acts) = notes.unwrap_or_default();
         let summary = match &self.election {
-            Some(night) => Some(on_network(
-                self.send(output, night, &replayer, reports, acts),
+            Some(folder) => Some(on_network(
+                self.send(output, folder, &replayer, reports, acts),
             )?),
             None => None,
         };
@@ -117,26 +117,26 @@ impl ImportReleases {
         output.result("tally.import/v1", &report, || {
             report_text(&rules, &releases, &generated, acts, summary.as_ref())
         })?;
-        let mut replayed = releases.iter().chain([&generated]);
+        let mut all_releases = releases.iter().chain([&generated]);
         let is_equal =
-            replayed.all(|release| release.is_equal) && summary.is_none_or(|it| it.is_equal);
+            all_releases.all(|release| release.is_equal) && summary.is_none_or(|it| it.is_equal);
         Ok(Exit::Invalid.unless(is_equal))
     }
 
     /// The election's keys and bundle: from its folder, or made here.
     fn keys(&self, places: &Places, rules: &Rules) -> Outcome<(Keys, Bundle)> {
-        let Some(night) = &self.election else {
-            let made = ceremony::make(
+        let Some(folder) = &self.election else {
+            let election = ceremony::make(
                 plan(places, rules)?,
                 &mut SeededRandom::new(self.seed),
-                UnixSeconds::new(EVENING),
+                UnixSeconds::new(CAUCUS_START),
             );
-            let made = made.or_fail(Exit::Usage, "cannot create this election")?;
-            let bundle = made.bundle.clone();
-            return Ok((Keys::from(made), bundle));
+            let election = election.or_fail(Exit::Usage, "cannot create this election")?;
+            let bundle = election.bundle.clone();
+            return Ok((Keys::from(election), bundle));
         };
-        let opened = trust::open_at(&night.join("bundle"), None)?;
-        let keys = Keys::read(night, &opened.election, &places.roster)
+        let opened = trust::open_at(&folder.join("bundle"), None)?;
+        let keys = Keys::read(folder, &opened.election, &places.roster)
             .or_fail(Exit::Usage, "the election's keys cannot be read")
             .advise("make it with `tally election new --development NIGHT --releases DIR`")?;
         Ok((keys, opened.bundle))
@@ -177,18 +177,18 @@ impl ImportReleases {
     async fn send(
         &self,
         output: Output,
-        night: &std::path::Path,
+        folder: &std::path::Path,
         replayer: &Desk<'_>,
         reports: &[Noted],
         acts: &[Noted],
     ) -> Outcome<SendSummary> {
-        let outbox = self.kept.open()?;
-        let opened = trust::open_at(&night.join("bundle"), None)?;
+        let outbox = self.outbox.open()?;
+        let opened = trust::open_at(&folder.join("bundle"), None)?;
         let connections = self.network.connect()?;
         let client = Client::new(connections.clone(), opened.election);
-        let send_one = |noted: &Noted| {
-            let (outbox, client, note) = (&outbox, &client, noted.note.clone());
-            let what = noted.what;
+        let send_one = |record: &Noted| {
+            let (outbox, client, note) = (&outbox, &client, record.note.clone());
+            let what = record.what;
             let patience = self.patience;
             async move {
                 let name = send::save(outbox, &note)?;
@@ -207,19 +207,19 @@ impl ImportReleases {
         while let Some(result) = in_flight.next().await {
             result?;
         }
-        for noted in acts {
-            send_one(noted).await?;
+        for record in acts {
+            send_one(record).await?;
         }
         let entries = fetch::fetch_log(&connections, 0).await.map_err(|error| {
             Failure::new(Exit::NoAnswer, "cannot fetch the log").why(error.to_string())
         })?;
         let state = fetch::recompute(&opened.bundle, &entries)
             .or_fail(Exit::Invalid, "the cluster's log is not valid")?;
-        let on_cluster = ledger::View::new(&state).results(caucus::Basis::Reported);
-        let in_memory = replayer.results()?;
+        let cluster_results = ledger::View::new(&state).results(caucus::Basis::Reported);
+        let local_results = replayer.results()?;
         Ok(SendSummary {
             receipts: replayer.notes().len(),
-            is_equal: on_cluster.is_ok_and(|on_cluster| on_cluster == in_memory),
+            is_equal: cluster_results.is_ok_and(|cluster_results| cluster_results == local_results),
         })
     }
 }
@@ -234,8 +234,8 @@ fn plan(places: &Places, rules: &Rules) -> Outcome<Plan> {
         roster: places.roster.clone(),
         rules: rules.clone(),
         nodes: NodePlan::on_loopback(3, 7100).ok_or_else(failure)?,
-        opens: UnixSeconds::new(EVENING),
-        closes: UnixSeconds::new(EVENING.saturating_add(6 * 60 * 60)),
+        opens: UnixSeconds::new(CAUCUS_START),
+        closes: UnixSeconds::new(CAUCUS_START.saturating_add(6 * 60 * 60)),
         vouchers_per_unit: 1,
         witnesses: Vec::new(),
     })
@@ -243,11 +243,11 @@ fn plan(places: &Places, rules: &Rules) -> Outcome<Plan> {
 
 /// The time in every note. It is fixed so that a second import signs the same notes.
 fn note_time(bundle: &Bundle) -> UnixSeconds {
-    let first = bundle.manifests.first();
-    first
+    let genesis = bundle.manifests.first();
+    genesis
         .and_then(|manifest| Leaf::parse(&manifest.note).ok())
         .and_then(|leaf| leaf.header().map(|header| header.time))
-        .unwrap_or(UnixSeconds::new(EVENING))
+        .unwrap_or(UnixSeconds::new(CAUCUS_START))
 }
 
 impl From<replay::Error> for Failure {
@@ -293,7 +293,7 @@ impl ReplayedRelease {
     }
 
     fn row(&self) -> [String; 7] {
-        let equal = if self.is_equal { "equal" } else { "DIFFERENT" };
+        let verdict = if self.is_equal { "equal" } else { "DIFFERENT" };
         [
             self.release.clone(),
             self.added.to_string(),
@@ -301,7 +301,7 @@ impl ReplayedRelease {
             self.standings.received.to_string(),
             self.standings.verified.to_string(),
             self.standings.held.to_string(),
-            equal.to_owned(),
+            verdict.to_owned(),
         ]
     }
 }
@@ -366,7 +366,7 @@ fn report_text(
     });
     let reasons = generated.standings.held_for.iter();
     let reasons = reasons.map(|(code, units)| format!("  {code:<30} {units}"));
-    let mut parts = vec![
+    let mut sections = vec![
         table(header, rows),
         format!(
             "the generated release\n{}",
@@ -389,9 +389,9 @@ fn report_text(
         .map(String::as_str)
         .collect();
     if !differences.is_empty() {
-        parts.push(format!("different\n  {}", differences.join("\n  ")));
+        sections.push(format!("different\n  {}", differences.join("\n  ")));
     }
-    parts.extend(summary.map(|SendSummary { receipts, is_equal }| {
+    sections.extend(summary.map(|SendSummary { receipts, is_equal }| {
         let totals = if *is_equal {
             "the same totals as in memory"
         } else {
@@ -399,5 +399,5 @@ fn report_text(
         };
         format!("{receipts} notes have their receipts; the cluster's log has {totals}")
     }));
-    parts.join("\n\n")
+    sections.join("\n\n")
 }

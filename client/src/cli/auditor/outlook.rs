@@ -63,7 +63,7 @@ impl Outlook {
         };
         output.result("tally.outlook/v1", &outlook, || {
             if outlook.outcomes.len() > 1 {
-                return all_contests(&outlook.outcomes);
+                return contests_text(&outlook.outcomes);
             }
             self.contest.with_hint(
                 outlook_text(&outlook, &wording),
@@ -89,19 +89,19 @@ impl Outlook {
 
 const UNPUBLISHED_NOTE: &str = "These are all recorded figures, published or not. For the published ones, see `tally results`.";
 
-fn all_contests(outcomes: &[v1::Outcome]) -> String {
+fn contests_text(outcomes: &[v1::Outcome]) -> String {
     let lines = outcomes.iter();
     let lines: Vec<String> = lines
         .map(|it| format!("{} ({}): {}", it.contest_name, it.contest, it.text))
         .collect();
-    let open = outcomes.iter().filter(|it| it.can_change);
-    let open: Vec<String> = open.map(|it| it.contest_name.clone()).collect();
-    let (count, total) = (open.len(), outcomes.len());
+    let open_contests = outcomes.iter().filter(|it| it.can_change);
+    let open_contests: Vec<String> = open_contests.map(|it| it.contest_name.clone()).collect();
+    let (count, total) = (open_contests.len(), outcomes.len());
     let verdict = match count {
         0 => format!("No open precinct can change the outcome of any of the {total} contests."),
         _ => format!(
             "Open precincts can still change the outcome of {count} of {total} contests: {}. To list them, add --contest ID.",
-            open.join("; ")
+            open_contests.join("; ")
         ),
     };
     format!("{}\n\n{UNPUBLISHED_NOTE}\n{verdict}", lines.join("\n"))
@@ -114,7 +114,7 @@ fn outlook_text(outlook: &v1::Outlook, wording: &Wording) -> String {
     let contests = outlook.contests.iter();
     let outcome =
         |area: &v1::ContestOutlook| outlook.outcomes.first().filter(|_| area.id == "state");
-    let mut parts: Vec<String> = contests
+    let mut sections: Vec<String> = contests
         .map(|it| contest_text(it, outcome(it), wording))
         .collect();
     if !outlook.contrary_records.is_empty() {
@@ -127,10 +127,10 @@ fn outlook_text(outlook: &v1::Outlook, wording: &Wording) -> String {
         });
         let heading =
             "Signed records that differ from the figures that count, and are not settled:";
-        parts.push(std::iter::once(heading.to_owned()).chain(lines).collect());
+        sections.push(std::iter::once(heading.to_owned()).chain(lines).collect());
     }
-    parts.extend(outlook.unreleased.then(|| UNPUBLISHED_NOTE.to_owned()));
-    parts.join("\n\n")
+    sections.extend(outlook.unreleased.then(|| UNPUBLISHED_NOTE.to_owned()));
+    sections.join("\n\n")
 }
 
 /// `outcome` is absent for a district, and with nodes of earlier releases.
@@ -152,26 +152,26 @@ fn contest_text(
         ));
     }
     // Always the nearest group, and every other one that can still take the lead. Seats have their margin in the headline.
-    let trailing = || {
+    let rivals_behind = || {
         contest
             .rivals
             .iter()
             .filter(|rival| !tied.contains(&rival.group) && contest.outcome_decided.is_none())
     };
-    let nearest = trailing().take(1);
-    let others = trailing().skip(1).filter(|rival| !rival.decided);
+    let nearest = rivals_behind().take(1);
+    let undecided = rivals_behind().skip(1).filter(|rival| !rival.decided);
     let is_limited = contest.units_unbounded == 0;
     lines.extend(
         nearest
-            .chain(others)
+            .chain(undecided)
             .map(|it| rival_text(it, is_limited, wording)),
     );
     if !is_decided && !contest.units.is_empty() {
         lines.push(units_table(&contest.units));
-        let listed = u64::try_from(contest.units.len()).unwrap_or(u64::MAX);
-        if contest.units_open > listed {
-            let more = contest.units_open.saturating_sub(listed);
-            lines.push(format!("  and {more} more"));
+        let row_count = u64::try_from(contest.units.len()).unwrap_or(u64::MAX);
+        if contest.units_open > row_count {
+            let unlisted = contest.units_open.saturating_sub(row_count);
+            lines.push(format!("  and {unlisted} more"));
         }
     }
     lines.join("\n")
@@ -251,25 +251,25 @@ fn units_table(units: &[v1::OpenUnit]) -> String {
 /// A candidate's distance from the leader. The nodes' limits leave out precincts without one, so they are shown only if
 /// there is no such precinct.
 fn rival_text(rival: &v1::RivalOutlook, is_limited: bool, wording: &Wording) -> String {
-    let behind = format!("  {} is {} behind", wording.row(&rival.group), rival.margin);
-    let parts = [
+    let lead_text = format!("  {} is {} behind", wording.row(&rival.group), rival.margin);
+    let causes = [
         ("under review", &rival.open_held),
         ("disputed", &rival.open_disputed),
         ("not reported", &rival.open_silent),
         ("games of chance", &rival.open_coins),
     ];
-    let parts: Vec<String> = parts
+    let causes: Vec<String> = causes
         .into_iter()
         .filter(|(_, amount)| amount.contains(|digit| matches!(digit, '1'..='9')))
         .map(|(cause, amount)| format!("{cause} {amount}"))
         .collect();
-    if !is_limited || parts.is_empty() {
-        return format!("{behind}.");
+    if !is_limited || causes.is_empty() {
+        return format!("{lead_text}.");
     }
     format!(
-        "{behind}. Open precincts can change that by at most {} ({}).",
+        "{lead_text}. Open precincts can change that by at most {} ({}).",
         rival.open,
-        parts.join(", ")
+        causes.join(", ")
     )
 }
 

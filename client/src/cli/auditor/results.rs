@@ -104,11 +104,11 @@ pub(crate) async fn fetch(
 /// The precincts in each state. Nodes of earlier releases send only counts that include the test line.
 pub(crate) fn progress(results: &v1::ResultsSnapshot) -> v1::Progress {
     let reported = results.summary.as_ref().and_then(|it| it.progress);
-    let checked = results.units_verified.saturating_add(results.units_held);
+    let reviewed = results.units_verified.saturating_add(results.units_held);
     reported.unwrap_or_else(|| v1::Progress {
         precincts: results.units_total,
         not_reported: results.units_total.saturating_sub(results.units_reported),
-        reported_once: results.units_reported.saturating_sub(checked),
+        reported_once: results.units_reported.saturating_sub(reviewed),
         confirmed: results.units_verified,
         under_review: results.units_held,
         not_published: 0,
@@ -126,7 +126,7 @@ impl From<v1::ResultsSnapshot> for Snapshot {
 }
 
 fn area_text(area: &v1::AreaResult) -> String {
-    let impossible = impossible_text(area.units_impossible).map(|text| format!("\n{text}"));
+    let remark = impossible_text(area.units_impossible).map(|text| format!("\n{text}"));
     format!(
         "{} ({}), {} of {} precincts reported, {} confirmed\n{}{}",
         area.name,
@@ -138,7 +138,7 @@ fn area_text(area: &v1::AreaResult) -> String {
             area.ranking.as_ref().map(|it| (it, &it.headline)),
             [&area.groups, &area.recomputed, &area.verified]
         ),
-        impossible.unwrap_or_default()
+        remark.unwrap_or_default()
     )
 }
 
@@ -148,11 +148,11 @@ fn ranked_table(
     [reported, recomputed, verified]: [&[v1::GroupResult]; 3],
 ) -> String {
     let Some((ranking, headline)) = ranking else {
-        return totals(reported, recomputed, verified);
+        return totals_table(reported, recomputed, verified);
     };
     let row = |id: &String| reported.iter().find(|row| row.group == *id).cloned();
     let rows: Vec<_> = ranking.order.iter().filter_map(row).collect();
-    format!("{headline}\n{}", totals(&rows, recomputed, verified))
+    format!("{headline}\n{}", totals_table(&rows, recomputed, verified))
 }
 
 fn impossible_text(units: u64) -> Option<String> {
@@ -184,28 +184,28 @@ impl Snapshot {
         let wire = &self.wire;
         let ranking = wire.summary.as_ref();
         let ranking = ranking.and_then(|it| it.ranking.as_ref().zip(headline(it)));
-        let mut parts = vec![
+        let mut sections = vec![
             self.heading(wording),
             ranked_table(ranking, [&wire.statewide, &wire.recomputed, &wire.verified]),
         ];
         let withdrawn = self.wire.statewide.iter();
         let withdrawn = withdrawn.filter(|row| self.wire.withdrawn.contains(&row.group));
-        parts.extend(withdrawn.map(|row| format!("{} has withdrawn", row.name)));
-        parts.extend(self.wire.units_impossible.and_then(impossible_text));
+        sections.extend(withdrawn.map(|row| format!("{} has withdrawn", row.name)));
+        sections.extend(self.wire.units_impossible.and_then(impossible_text));
         // The headline of a count has its delegates.
-        parts.extend(
+        sections.extend(
             self.national_text(wording)
                 .filter(|_| wire.national_open.is_none()),
         );
         if areas {
-            let all = self.wire.districts.iter().chain(&self.wire.counties);
-            let all = all.chain(&self.wire.pools).filter(|it| !it.test_line);
-            parts.extend(all.map(area_text));
+            let all_areas = self.wire.districts.iter().chain(&self.wire.counties);
+            let all_areas = all_areas.chain(&self.wire.pools).filter(|it| !it.test_line);
+            sections.extend(all_areas.map(area_text));
         }
         if !self.wire.units.is_empty() {
-            parts.push(self.units_table());
+            sections.push(self.units_table());
         }
-        parts.join("\n\n")
+        sections.join("\n\n")
     }
 
     /// How complete, how reliable and how old the results are.
@@ -268,12 +268,12 @@ impl Snapshot {
         let official = self.wire.summary.as_ref();
         let official = official.and_then(|it| Official::parse(&it.official));
         let certification = self.wire.certification.map(|certification| {
-            let at = wording.time(UnixSeconds::new(certification.time));
+            let time = wording.time(UnixSeconds::new(certification.time));
             match official {
                 None if certification.corrected => {
-                    format!("certification of {at}, corrected since")
+                    format!("certification of {time}, corrected since")
                 }
-                Some(_) | None => format!("certification of {at}"),
+                Some(_) | None => format!("certification of {time}"),
             }
         });
         let text = official
@@ -320,7 +320,7 @@ impl Snapshot {
                     .to_owned(),
                 unit.leaf_index.to_string(),
                 unit.seq.to_string(),
-                people(unit).to_string(),
+                people_count(unit).to_string(),
                 remarks.join(", "),
             ]
         };
@@ -336,14 +336,14 @@ fn release_time(text: &str, wording: &Wording) -> String {
 }
 
 /// The number of people at a unit; if only votes are counted, the number of votes.
-fn people(unit: &v1::UnitResult) -> u64 {
+fn people_count(unit: &v1::UnitResult) -> u64 {
     let votes = unit.groups.iter().map(|row| row.result);
     votes.fold(unit.attendees, u64::saturating_add)
 }
 
 /// The table of an election that counts votes: the form's columns, the result if there are several, and the result of
 /// confirmed precincts.
-fn count_totals(reported: &[v1::GroupResult], verified: &[v1::GroupResult]) -> String {
+fn vote_table(reported: &[v1::GroupResult], verified: &[v1::GroupResult]) -> String {
     let groups = || reported.iter().filter(|row| !row.group.is_empty());
     let columns = groups()
         .next()
@@ -368,13 +368,13 @@ fn count_totals(reported: &[v1::GroupResult], verified: &[v1::GroupResult]) -> S
 
 /// The table of the three data sets. State delegate equivalents have three columns: as reported, by the rules, and for
 /// verified units only.
-fn totals(
+fn totals_table(
     reported: &[v1::GroupResult],
     recomputed: &[v1::GroupResult],
     verified: &[v1::GroupResult],
 ) -> String {
     if reported.iter().any(|row| row.sde.is_empty()) {
-        return count_totals(reported, verified);
+        return vote_table(reported, verified);
     }
     let header = [
         "name",
@@ -415,21 +415,21 @@ pub(crate) fn contest_totals<'r>(
         |id| rules.award().is_none() || form.result().columns().all(|result| result != id);
     let columns = form.columns().iter().enumerate();
     let columns: Vec<_> = columns.filter(|(_, column)| is_shown(column.id)).collect();
-    let worth = rules
+    let result_text = rules
         .award()
         .map_or("result", |_| "state delegate equivalents");
     let header = columns.iter().map(|(_, column)| column.name.as_str());
-    let header = std::iter::once("group").chain(header).chain([worth]);
+    let header = std::iter::once("group").chain(header).chain([result_text]);
     let rows = rows.into_iter().filter_map(|row| {
         let number = |(index, _): &(usize, _)| row.numbers.get(*index).copied().unwrap_or(0);
         let numbers = columns.iter().map(|column| number(column).to_string());
-        let worth = match equivalents {
+        let result_text = match equivalents {
             Equivalents::Published => row.sde.decimal(rules.award().map_or(0, |_| 4)),
             Equivalents::Absent => "-".to_owned(),
         };
         let name = name(row.group.as_ref()?);
         let cells = std::iter::once(name).chain(numbers);
-        Some(cells.chain([worth]).collect::<Vec<_>>())
+        Some(cells.chain([result_text]).collect::<Vec<_>>())
     });
     table(header, rows)
 }
@@ -477,7 +477,7 @@ mod tests {
             result: 7,
             ..v1::GroupResult::default()
         };
-        let table = count_totals(&[row], &[]);
+        let table = vote_table(&[row], &[]);
         let text: Vec<&str> = table.split_whitespace().collect();
         assert_eq!(text.join(" "), "name votes confirmed only Ash 7 -");
     }

@@ -12,7 +12,7 @@ use ledger::{Memory, View};
 use serde_json::json;
 use statement::{Document, Extent};
 
-use super::canvass::two_lines;
+use super::canvass::summary_text;
 use super::log::verify::{LogSource, election_of, verify_failure};
 use super::log::{read_leaves, time_zone};
 use crate::cli::shared::args::Trust;
@@ -51,19 +51,19 @@ pub(crate) struct Statement {
     source: LogSource,
 }
 
-const UNREADABLE: &str = "cannot read the result from the log";
+const READ_ERROR: &str = "cannot read the result from the log";
 
 impl Statement {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let (extent, state) = self.source.read(output, replay).await?;
         let (view, zone) = (View::new(&state), self.zone().await);
-        let document = Document::read(&view, &extent, &zone).or_fail(Exit::Failed, UNREADABLE)?;
+        let document = Document::read(&view, &extent, &zone).or_fail(Exit::Failed, READ_ERROR)?;
         let mut document =
             document.ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))?;
         document.lists_precincts = self.precincts;
         let statement = document
             .statement(self.paper.into())
-            .or_fail(Exit::Failed, UNREADABLE)?;
+            .or_fail(Exit::Failed, READ_ERROR)?;
         let pdf = statement.to_pdf(self.paper.into());
         let pdf = pdf.or_fail(Exit::Failed, "cannot draw the statement")?;
         if let Ok(Some(rules)) = view.shared_rules() {
@@ -89,8 +89,11 @@ impl Statement {
             fields.insert("contests".to_owned(), json!(contests));
         }
         output.result("tally.statement/v1", &value, || {
-            let (status, canvass) = (status(official, &document), two_lines(&document.canvass));
-            format!("{status}\n{canvass}\nwrote `{file}`, SHA-256 {hash}")
+            let (status_text, canvass) = (
+                status_text(official, &document),
+                summary_text(&document.canvass),
+            );
+            format!("{status_text}\n{canvass}\nwrote `{file}`, SHA-256 {hash}")
         })?;
         if let Some(latest) = extent.canvass.as_ref().filter(|latest| {
             let certified = &document.canvass;
@@ -100,7 +103,7 @@ impl Statement {
         }) {
             warn(&format!(
                 "the statement lacks what was recorded after the certification; `tally outlook` names it; certify again to include it. Now:\n{}",
-                two_lines(latest)
+                summary_text(latest)
             ));
         }
         if extent.is_embargoed {
@@ -112,11 +115,11 @@ impl Statement {
     }
 
     fn write(&self, pdf: &[u8], extent: &Extent) -> Outcome<()> {
-        let existing = std::fs::read(&self.out).ok();
-        if existing.as_deref() == Some(pdf) {
+        let old_pdf = std::fs::read(&self.out).ok();
+        if old_pdf.as_deref() == Some(pdf) {
             return Ok(());
         }
-        if existing.is_some() && extent.official == Official::Corrected {
+        if old_pdf.is_some() && extent.official == Official::Corrected {
             let what = format!(
                 "Corrected since certification: `{}` is out of date, and was not replaced",
                 self.out.display()
@@ -148,17 +151,17 @@ impl Statement {
 }
 
 /// How official the results are at the end of the log, and what that means for the statement.
-fn status(official: Official, document: &Document<'_>) -> String {
-    let status = document.status();
+fn status_text(official: Official, document: &Document<'_>) -> String {
+    let status_text = document.status();
     if official == Official::Certified {
-        return status;
+        return status_text;
     }
     let advice = if official == Official::Corrected {
         "\nA figure, a name, the roster, a withdrawal or an outcome has changed. For a current statement, close and certify again."
     } else {
         ""
     };
-    format!("{official}.{advice}\nThe statement says: {status}")
+    format!("{official}.{advice}\nThe statement says: {status_text}")
 }
 
 /// Verifies the whole log, and returns the state at its latest certification, or else at its end.
@@ -170,10 +173,10 @@ fn replay(path: &Path, trust: &Trust) -> Outcome<(Extent, Memory)> {
     });
     let extent = extent
         .map_err(|error| verify_failure(path, &error))?
-        .or_fail(Exit::Failed, UNREADABLE)?;
+        .or_fail(Exit::Failed, READ_ERROR)?;
     let leaves = (0..extent.size.get()).zip(read_leaves(path)?);
     let state = ledger::replay(leaves.map(|(_, leaf)| leaf), &bundle.files);
-    let state = state.or_fail(Exit::Invalid, UNREADABLE)?;
+    let state = state.or_fail(Exit::Invalid, READ_ERROR)?;
     if View::new(&state).root().ok() != extent.root {
         return Err(Failure::new(
             Exit::Invalid,

@@ -85,19 +85,19 @@ impl Trace {
         let connections = self.reader.connect(output, &self.remote.network)?;
         let election = opened.as_ref().map(|opened| opened.election.as_ref());
         let mut wire = self.fetch(&connections, election).await?;
-        let found = match &wire.head {
+        let lookup = match &wire.head {
             Some(head) => {
                 let leaf = v1::get_receipt_request::Leaf::LeafIndex(head.leaf_index);
                 fetch_receipt(&connections, leaf, v1::Level::Receipt).await?
             }
             None => FoundReceipt::Unknown,
         };
-        let receipt_state = check_receipt(&found, election, wire.head.as_ref());
+        let receipt_state = check_receipt(&lookup, election, wire.head.as_ref());
         if let Some(folder) = &self.save {
             if self.reader.reads_secrets(&self.remote.network).await {
                 files::make_private_folder(folder)?;
             }
-            save(folder, &wire, &found)?;
+            save(folder, &wire, &lookup)?;
             output.say(&format!("saved in {}", folder.display()));
         }
         let exit = match &receipt_state {
@@ -107,7 +107,7 @@ impl Trace {
             | ReceiptState::NotVerified
             | ReceiptState::Verified { .. } => Exit::Done,
         };
-        let traced = TracedUnit {
+        let trace = TracedUnit {
             // Units without a report also have a row.
             unit: wire.result.take().unwrap_or_default(),
             wire,
@@ -116,8 +116,8 @@ impl Trace {
         let rules = election.map(|it| it.latest().rules());
         let wording = rules.map_or_else(Wording::default, Wording::from_rules);
         let wording = wording.with_zone_of(&self.remote.network).await;
-        output.result("tally.trace/v1", &traced, || {
-            traced.to_text(election, wording)
+        output.result("tally.trace/v1", &trace, || {
+            trace.to_text(election, wording)
         })?;
         Ok(exit)
     }
@@ -176,11 +176,11 @@ const MAX_TRACE_BYTES: usize = 16 * 1024 * 1024;
 
 /// Verifies the receipt, and that it belongs to the leaf of the current report.
 fn check_receipt(
-    found: &FoundReceipt,
+    lookup: &FoundReceipt,
     election: Option<&Election>,
     head: Option<&v1::Head>,
 ) -> ReceiptState {
-    let (unverified, head) = match (found, head) {
+    let (unverified, head) = match (lookup, head) {
         (FoundReceipt::Unknown, _) | (_, None) => return ReceiptState::NothingStands,
         (FoundReceipt::Pending(_), Some(_)) => return ReceiptState::Pending,
         (FoundReceipt::Receipt(receipt), Some(head)) => (receipt, head),
@@ -210,7 +210,7 @@ fn check_receipt(
 }
 
 /// Writes every note and the receipt to new files.
-fn save(folder: &Path, wire: &v1::UnitTrace, found: &FoundReceipt) -> Outcome<()> {
+fn save(folder: &Path, wire: &v1::UnitTrace, lookup: &FoundReceipt) -> Outcome<()> {
     std::fs::create_dir_all(folder).or_fail(
         Exit::Failed,
         format!("cannot create the folder `{}`", folder.display()),
@@ -219,7 +219,7 @@ fn save(folder: &Path, wire: &v1::UnitTrace, found: &FoundReceipt) -> Outcome<()
         let name = format!("{:07}-{}.note", entry.leaf_index, entry.r#type);
         files::write_new(&folder.join(name), &entry.note)?;
     }
-    if let (FoundReceipt::Receipt(receipt), Some(head)) = (found, &wire.head) {
+    if let (FoundReceipt::Receipt(receipt), Some(head)) = (lookup, &wire.head) {
         let name = format!("{:07}.receipt", head.leaf_index);
         files::write_new(&folder.join(name), &receipt.to_bytes())?;
     }
@@ -235,8 +235,8 @@ mod tests {
         let roster = "precinct-tally/roster/v1\ncounty c - - - C\nunit a precinct c - Doña Ana\n\
                       unit b precinct c - Hall\nunit c precinct c - Hall\nunit d precinct c - A\n";
         let roster = Roster::parse(roster).unwrap();
-        let found =
+        let lookup =
             ["dona ana", "Hall", "a"].map(|it| unit_by_name(&roster, it).map(UnitId::as_str));
-        assert_eq!(found, [Some("a"), None, None]);
+        assert_eq!(lookup, [Some("a"), None, None]);
     }
 }

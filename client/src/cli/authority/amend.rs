@@ -120,21 +120,21 @@ impl AmendElection {
     }
 
     fn additions(&self, rules: &Rules, contest: Option<ContestId>) -> Outcome<Vec<Edit>> {
-        let part = contest.and_then(|id| rules.part(id));
-        let part = part.map_or(rules, AsRef::as_ref);
-        let (mut groups, mut edits) = (part.groups().to_vec(), Vec::new());
+        let contest_rules = contest.and_then(|id| rules.part(id));
+        let contest_rules = contest_rules.map_or(rules, AsRef::as_ref);
+        let (mut groups, mut edits) = (contest_rules.groups().to_vec(), Vec::new());
         for input in &self.add_candidate {
-            if part.has_contests() {
+            if contest_rules.has_contests() {
                 let what = format!("the contest of `{input}` was not given");
-                let now = format!("give --contest with one of {}", contest_ids(rules));
-                return Err(Failure::new(Exit::Usage, what).advise(now));
+                let advice = format!("give --contest with one of {}", contest_ids(rules));
+                return Err(Failure::new(Exit::Usage, what).advise(advice));
             }
             let mut group = new_group(input, &groups)?;
             if let Some(contest) = contest {
-                let local_id = part.part_group(&group.id).unwrap_or(group.id);
+                let local_id = contest_rules.part_group(&group.id).unwrap_or(group.id);
                 group.id = lists::import::fitted(contest, &local_id);
             }
-            let id = part.whole_group(&group.id);
+            let id = contest_rules.whole_group(&group.id);
             edits.push(new_edit(EditSubject::NewGroup(id), &group.name)?);
             groups.push(group);
         }
@@ -163,12 +163,13 @@ fn contest_ids(rules: &Rules) -> String {
 
 /// Finds a candidate by id or name, each with or without the contest in front.
 fn find_candidate(rules: &Rules, contest: Option<ContestId>, input: &str) -> Outcome<GroupId> {
-    let is_selected =
-        |part: &&Rules| contest.is_none() || part.contest().map(|it| it.id) == contest;
+    let is_selected = |contest_rules: &&Rules| {
+        contest.is_none() || contest_rules.contest().map(|it| it.id) == contest
+    };
     let mut choices = Vec::new();
-    for part in rules.parts().filter(is_selected) {
-        for group in part.groups() {
-            let id = part.whole_group(&group.id);
+    for contest_rules in rules.parts().filter(is_selected) {
+        for group in contest_rules.groups() {
+            let id = contest_rules.whole_group(&group.id);
             let full_name = rules
                 .group(&id)
                 .map_or(&group.name, |full_name| &full_name.name);
@@ -192,7 +193,9 @@ fn find_candidate(rules: &Rules, contest: Option<ContestId>, input: &str) -> Out
 
 /// `Ash` for `Governor: Ash`, which is how `tally election show` lists a candidate.
 fn without_contest<'n>(rules: &Rules, id: &GroupId, name: &'n str) -> &'n str {
-    let owner = rules.parts().find(|part| part.part_group(id).is_some());
+    let owner = rules
+        .parts()
+        .find(|contest_rules| contest_rules.part_group(id).is_some());
     owner
         .and_then(Rules::contest)
         .and_then(|contest| name.trim().strip_prefix(&contest.name)?.strip_prefix(':'))
@@ -200,18 +203,18 @@ fn without_contest<'n>(rules: &Rules, id: &GroupId, name: &'n str) -> &'n str {
 }
 
 /// An edit with a name as a person has typed it.
-fn new_edit(subject: EditSubject, typed: &str) -> Outcome<Edit> {
-    let name = text::name(typed);
-    let unusable = Failure::new(Exit::Usage, format!("{subject} cannot be `{name}`"));
+fn new_edit(subject: EditSubject, input: &str) -> Outcome<Edit> {
+    let name = text::name(input);
+    let failure = Failure::new(Exit::Usage, format!("{subject} cannot be `{name}`"));
     let fault = if matches!(subject, EditSubject::Unit(_) | EditSubject::Title) {
         names::print_fault(&name)
     } else {
         names::fault(&name)
     };
     match fault {
-        Some(fault) => Err(unusable.why(fault)),
+        Some(fault) => Err(failure.why(fault)),
         None => Edit::new(subject, &name)
-            .ok_or_else(|| unusable.advise("write 1 to 120 visible characters")),
+            .ok_or_else(|| failure.advise("write 1 to 120 visible characters")),
     }
 }
 
@@ -221,17 +224,17 @@ fn find_id<'k, I: Clone + ToString + 'k>(
     input: &str,
     choices: impl Iterator<Item = (&'k I, &'k String)>,
 ) -> Outcome<I> {
-    let (wanted, mut matches) = (text::words(input), Vec::new());
+    let (words, mut matches) = (text::words(input), Vec::new());
     for (id, name) in choices {
         if id.to_string() == input {
             return Ok(id.clone());
         }
-        if text::words(name) == wanted {
+        if text::words(name) == words {
             matches.push(id.clone());
         }
     }
     match matches.as_slice() {
-        [only] => Ok(only.clone()),
+        [single_id] => Ok(single_id.clone()),
         [] => Err(
             Failure::new(Exit::Usage, format!("there is no {what} `{input}`"))
                 .advise("`tally election show --units` lists the ids"),
@@ -250,18 +253,18 @@ fn find_id<'k, I: Clone + ToString + 'k>(
 /// Finds a precinct. Only the nodes know those that registrars have added.
 async fn find_precinct(session: &SigningSession, input: &str) -> Outcome<UnitId> {
     let units = session.election.latest().roster().units();
-    let found = find_id("precinct", input, units.map(|it| (&it.id, &it.name)));
+    let lookup = find_id("precinct", input, units.map(|it| (&it.id, &it.name)));
     match UnitId::parse(input) {
-        Ok(id) if found.is_err() && session.unit(&id).await.is_some() => Ok(id),
-        Ok(_) | Err(_) => found,
+        Ok(id) if lookup.is_err() && session.unit(&id).await.is_some() => Ok(id),
+        Ok(_) | Err(_) => lookup,
     }
 }
 
 /// A candidate with the given id, or with the one that an import would make.
-fn new_group(input: &str, others: &[Group]) -> Outcome<Group> {
+fn new_group(input: &str, groups: &[Group]) -> Outcome<Group> {
     let (id, name) = match input.split_once('=') {
         Some((id, name)) => (GroupId::parse(id.trim()).ok(), name),
-        None => (lists::import::added_id(input, others), input),
+        None => (lists::import::added_id(input, groups), input),
     };
     let name = name.to_owned();
     id.map(|id| Group { id, name }).ok_or_else(|| {
@@ -278,7 +281,7 @@ fn check_list(edits: &[Edit]) -> Outcome<()> {
         return Err(Failure::new(Exit::Usage, what).advise("make the others with a second command"));
     }
     let mut pairs = edits.iter().zip(edits.iter().skip(1));
-    match pairs.find(|(one, next)| one.subject() == next.subject()) {
+    match pairs.find(|(edit, next)| edit.subject() == next.subject()) {
         Some((duplicate, _)) => Err(Failure::new(
             Exit::Usage,
             format!("{} is given twice", duplicate.subject()),
@@ -290,26 +293,26 @@ fn check_list(edits: &[Edit]) -> Outcome<()> {
 
 /// Refuses edits that the bundle shows to be impossible. Unlike the nodes, it ignores accents when it compares names.
 fn check_effect(edits: &[Edit], election: &Election) -> Outcome<()> {
-    let impossible = |why: String| {
+    let refusal = |why: String| {
         Failure::new(Exit::Usage, "this change is not possible")
             .why(why)
             .advise("`tally election show` lists the candidates and all earlier changes")
     };
     let latest = election.latest();
     let (mut rules, mut roster) = (latest.rules().clone(), latest.roster().clone());
-    let mut earlier = election.edits().to_vec();
+    let mut past_edits = election.edits().to_vec();
     for edit in edits {
-        if let Some(owner) = edit.other_owner(&rules, &earlier, text::words) {
+        if let Some(owner) = edit.other_owner(&rules, &past_edits, text::words) {
             let name = edit.text();
             let kind = rules.group(owner).map_or("contest", |_| "candidate");
-            return Err(impossible(format!(
+            return Err(refusal(format!(
                 "`{name}` is or was the name of {kind} `{owner}`"
             )));
         }
         if !matches!(edit.subject(), EditSubject::Unit(id) if roster.unit(id).is_none()) {
-            earlier.push(
-                edit.apply(&mut rules, &mut roster, &earlier)
-                    .map_err(impossible)?,
+            past_edits.push(
+                edit.apply(&mut rules, &mut roster, &past_edits)
+                    .map_err(refusal)?,
             );
         }
     }

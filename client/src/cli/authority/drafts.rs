@@ -85,29 +85,29 @@ pub(crate) struct Successors {
 }
 
 /// Writes version 1 from a plan.
-pub(super) fn write_first(output: Output, file: &Path, out: &Path) -> Outcome {
-    let parts = plan::read(output, file, names::roster, names::rules)?;
-    names::warn_of_unprintable(&parts.roster);
-    embargo::check_time(&parts.rules, parts.opens)
+pub(super) fn write_first(output: Output, file: &Path, folder: &Path) -> Outcome {
+    let plan = plan::read(output, file, names::roster, names::rules)?;
+    names::warn_of_unprintable(&plan.roster);
+    embargo::check_time(&plan.rules, plan.opens)
         .advise("correct `first-results` in the rule file")?;
     let now = SystemClock::start().unix();
-    let draft = ceremony::draft(&parts, None, SystemRandom.id(), now)?;
+    let draft = ceremony::draft(&plan, None, SystemRandom.id(), now)?;
     plan::warn_of_log_keys(&draft.content);
-    write(output, &draft, out, Vec::new())
+    write(output, &draft, folder, Vec::new())
 }
 
 impl NextVersion {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
         let previous = opened.election.latest();
-        let parts = plan::read(output, &self.plan, Roster::parse, Rules::parse)?;
-        let parts = fixed_files::checked_plan(parts, &opened)?;
+        let plan = plan::read(output, &self.plan, Roster::parse, Rules::parse)?;
+        let plan = fixed_files::checked_plan(plan, &opened)?;
         let previous = Before {
             manifest: previous.manifest(),
             hash: *previous.hash(),
         };
         let now = SystemClock::start().unix();
-        let draft = ceremony::draft(&parts, Some(previous), SystemRandom.id(), now)?;
+        let draft = ceremony::draft(&plan, Some(previous), SystemRandom.id(), now)?;
         let differences = ceremony::differences(previous.manifest, &draft.content);
         if differences.is_empty() {
             return Err(Failure::new(
@@ -159,12 +159,12 @@ impl Successors {
                 "add `spare` lines to the plan's machines, made with `tally node keygen --spare`",
             ));
         }
-        let before = Before {
+        let previous = Before {
             manifest: &manifest,
             hash,
         };
         let now = SystemClock::start().unix();
-        let successors = ceremony::successors(before, self.deep, &mut SystemRandom, now)?;
+        let successors = ceremony::successors(previous, self.deep, &mut SystemRandom, now)?;
         let folder = self.folder.join("successors");
         let mut versions = Vec::new();
         for successor in &successors {
@@ -192,8 +192,8 @@ impl Successors {
     }
 }
 
-fn write(output: Output, draft: &Draft, out: &Path, differences: Vec<String>) -> Outcome {
-    ceremony::write_draft(draft, out).map_err(|error| write_failure(&error))?;
+fn write(output: Output, draft: &Draft, folder: &Path, differences: Vec<String>) -> Outcome {
+    ceremony::write_draft(draft, folder).map_err(|error| write_failure(&error))?;
     let content = &draft.content;
     let hash = merkle::sha256(content.text().as_bytes());
     let fingerprint = (content.version == 1).then(|| Fingerprint::of(hash).to_string());
@@ -204,13 +204,13 @@ fn write(output: Output, draft: &Draft, out: &Path, differences: Vec<String>) ->
         .with("text_hash", b64::encode_hash(&hash))
         .with_any("fingerprint", fingerprint)
         .with("authority", ceremony::authority_words(content))
-        .with("folder", out)
+        .with("folder", folder)
         .with_any("differences", differences);
     output.facts("tally.drafted/v1", "", &facts)?;
     output.say(&format!(
         "not signed yet\nnext, on the machine of each person who signs for the authority:\n  \
          tally election sign {} --key A1.key",
-        shell::path(out.join("manifest.txt")),
+        shell::path(folder.join("manifest.txt")),
     ));
     Ok(Exit::Done)
 }

@@ -100,14 +100,14 @@ impl EmbargoOptions {
             rules = rules.with_first_results(time);
         }
         if self.embargo {
-            let missing = || {
+            let no_time = || {
                 Failure::new(
                     Exit::Usage,
                     "an embargo needs the time at which the figures are expected",
                 )
                 .advise(TIME_ADVICE)
             };
-            return rules.with_embargo().ok_or_else(missing);
+            return rules.with_embargo().ok_or_else(no_time);
         }
         Ok(if self.no_embargo {
             rules.without_embargo()
@@ -132,22 +132,22 @@ impl Opening {
 
     /// Asks for the planned release.
     pub(crate) fn ask_release(&self) -> Outcome<LocalTime> {
-        let typed = Input::<String>::new()
+        let input = Input::<String>::new()
             .with_prompt("When do you plan to release the figures (such as 2028-01-31 9:00 PM)")
-            .validate_with(|typed: &String| self.parse_time(typed).map(drop))
+            .validate_with(|input: &String| self.parse_time(input).map(drop))
             .interact_text()?;
-        self.parse_time(&typed)
+        self.parse_time(&input)
             .map_err(|why| Failure::new(Exit::Usage, why))
     }
 
     /// Prints the embargo of these rules with its time in this zone, if they have one.
     pub(crate) fn say_embargo(&self, output: Output, rules: &Rules) {
-        if let Some(planned) = rules.embargo().and_then(Moment::of_local) {
-            let time = time::in_words(UnixSeconds::new(planned.unix()), &self.zone);
+        if let Some(release) = rules.embargo().and_then(Moment::of_local) {
+            let time = time::in_words(UnixSeconds::new(release.unix()), &self.zone);
             output.say(&format!("embargo: {EMBARGO_TERMS} {time}"));
             let delay = self
                 .time
-                .map_or(0, |opens| planned.unix().saturating_sub(opens.get()));
+                .map_or(0, |opens| release.unix().saturating_sub(opens.get()));
             if delay > DAY_SECONDS {
                 warn(
                     "the release is planned more than a day after the opening; --first-results changes that until the election is signed",
@@ -193,7 +193,7 @@ pub(super) fn in_words(rules: &Rules) -> Option<String> {
 /// Fails if the release is planned before the election opens, as in rules that were taken from a rehearsal.
 pub(crate) fn check_time(rules: &Rules, opens: UnixSeconds) -> Outcome<()> {
     match rules.embargo() {
-        Some(time) if Moment::of_local(time).is_none_or(|planned| planned.unix() < opens.get()) => {
+        Some(time) if Moment::of_local(time).is_none_or(|release| release.unix() < opens.get()) => {
             Err(Failure::new(
                 Exit::Usage,
                 "the embargo is planned to end before the election opens",

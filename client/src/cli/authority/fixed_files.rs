@@ -9,8 +9,8 @@ use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{Exit, Failure, Outcome};
 
 /// Refuses other hashes of the rules or the roster than the version before has, and names the commands for a change.
-pub(super) fn check(before: &Manifest, rules: Hash, roster: Hash) -> Outcome<()> {
-    let (file, remedies) = if before.rules != rules {
+pub(super) fn check(previous: &Manifest, rules: Hash, roster: Hash) -> Outcome<()> {
+    let (file, remedies) = if previous.rules != rules {
         (
             "rules",
             [
@@ -18,7 +18,7 @@ pub(super) fn check(before: &Manifest, rules: Hash, roster: Hash) -> Outcome<()>
                 "`tally roster withdraw` withdraws a candidate",
             ],
         )
-    } else if before.roster.hash != roster {
+    } else if previous.roster.hash != roster {
         (
             "roster",
             [
@@ -43,21 +43,21 @@ pub(super) fn check(before: &Manifest, rules: Hash, roster: Hash) -> Outcome<()>
 }
 
 /// As [`check`], for a plan. If its files differ only by the recorded amendments, the signed ones take their place.
-pub(super) fn checked_plan(mut parts: Parts, opened: &VerifiedElection) -> Outcome<Parts> {
+pub(super) fn checked_plan(mut plan: Parts, opened: &VerifiedElection) -> Outcome<Parts> {
     let latest = opened.election.latest();
     let text = |hash: &Hash| std::str::from_utf8(opened.bundle.files.get(hash)?).ok();
-    if parts.rules == *latest.rules()
-        && let Some(Ok(signed)) = text(&latest.manifest().rules).map(Rules::parse)
+    if plan.rules == *latest.rules()
+        && let Some(Ok(original)) = text(&latest.manifest().rules).map(Rules::parse)
     {
-        parts.rules = signed;
+        plan.rules = original;
     }
-    if parts.roster == *latest.roster()
-        && let Some(Ok(signed)) = text(&latest.manifest().roster.hash).map(Roster::parse)
+    if plan.roster == *latest.roster()
+        && let Some(Ok(original)) = text(&latest.manifest().roster.hash).map(Roster::parse)
     {
-        parts.roster = signed;
+        plan.roster = original;
     }
-    let [rules, roster] = [parts.rules.to_string(), parts.roster.to_string()]
+    let [rules, roster] = [plan.rules.to_string(), plan.roster.to_string()]
         .map(|file| merkle::sha256(file.as_bytes()));
     check(latest.manifest(), rules, roster)?;
-    Ok(parts)
+    Ok(plan)
 }

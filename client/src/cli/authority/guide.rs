@@ -28,12 +28,12 @@ Examples:
 pub(crate) struct Guide {
     /// The readers of the guide.
     #[arg(value_enum)]
-    reader: Reader,
+    reader: Audience,
     /// The address of the pages, such as `https://report.example`.
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
     pages: String,
     #[command(flatten)]
-    second: SecondPages,
+    second_pages: SecondPages,
     /// The PDF to write; it must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -46,7 +46,7 @@ pub(crate) struct Guide {
 
 /// The readers of a guide.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Reader {
+enum Audience {
     /// The chairs of precincts.
     Chairs,
     /// Operators and reviewers at headquarters.
@@ -58,11 +58,11 @@ struct GuideFacts {
     /// The election's title.
     election: String,
     /// The results page.
-    results: String,
+    results_url: String,
     /// The chairs' page.
-    report: String,
+    report_url: String,
     /// Headquarters' page.
-    desk: String,
+    desk_url: String,
     /// Headquarters' telephone number, or a line to write it on.
     telephone: String,
     /// The planned end of the embargo, if there is one.
@@ -75,90 +75,93 @@ impl Guide {
     pub(super) fn run(self, output: Output) -> Outcome {
         let election = trust::open_folder(&self.trust)?.election;
         let rules = election.latest().rules();
-        let addresses = self.second.addresses(&self.pages, &election)?;
-        let pages = addresses.first.as_str();
+        let addresses = self.second_pages.addresses(&self.pages, &election)?;
+        let base_url = addresses.first.as_str();
         let guide = GuideFacts {
             election: rules.title().to_owned(),
-            results: pages.to_owned(),
-            report: chair::address_of(pages),
-            desk: format!("{pages}/desk"),
+            results_url: base_url.to_owned(),
+            report_url: chair::address_of(base_url),
+            desk_url: format!("{base_url}/desk"),
             telephone: rules
                 .telephone()
                 .map_or_else(|| "_".repeat(20), ToString::to_string),
             embargo: rules.embargo().and_then(time::zoned),
             has_contests: rules.has_contests(),
         };
-        let sheets = match self.reader {
-            Reader::Chairs => chairs::sheets(&guide),
-            Reader::Volunteers => volunteers::sheets(&guide),
+        let pages = match self.reader {
+            Audience::Chairs => chairs::pages(&guide),
+            Audience::Volunteers => volunteers::pages(&guide),
         };
-        let sheets = with_second(sheets, addresses.second.as_deref(), self.reader);
-        let sheets = sheets.map(|sheet| Sheet {
+        let pages = with_second_url(pages, addresses.second.as_deref(), self.reader);
+        let pages = pages.map(|page| Sheet {
             banner: banner(&election),
-            ..sheet
+            ..page
         });
-        let pdf = pdf::guides(self.paper.into(), &sheets)
+        let pdf = pdf::guides(self.paper.into(), &pages)
             .or_fail(Exit::Failed, "the guide was not drawn")?;
         files::write_new(&self.out, &pdf)?;
         let facts = Facts::default()
             .with("election", election.id().as_str())
             .with_any("telephone", rules.telephone().map(ToString::to_string))
-            .with("sheets", sheets.len())
+            .with("sheets", pages.len())
             .with("file", &self.out);
         output.facts("tally.guide/v1", "", &facts)
     }
 }
 
 /// Adds the second address below the first.
-fn with_second(mut sheets: [Sheet; 2], second: Option<&str>, reader: Reader) -> [Sheet; 2] {
-    let Some(second) = second else {
-        return sheets;
+fn with_second_url(
+    mut pages: [Sheet; 2],
+    second_url: Option<&str>,
+    reader: Audience,
+) -> [Sheet; 2] {
+    let Some(second_url) = second_url else {
+        return pages;
     };
-    let page = match reader {
-        Reader::Chairs => chair::address_of(second),
-        Reader::Volunteers => format!("{second}/desk"),
+    let url = match reader {
+        Audience::Chairs => chair::address_of(second_url),
+        Audience::Volunteers => format!("{second_url}/desk"),
     };
     let names = [
         "If it has not opened after 10 seconds",
         "Si no se abre en 10 segundos",
     ];
-    for (sheet, name) in sheets.iter_mut().zip(names) {
-        let first = sheet
+    for (page, name) in pages.iter_mut().zip(names) {
+        let url_index = page
             .facts
             .iter()
             .position(|(_, value)| value.contains("://"));
-        let index = first.map_or(0, |first| first + 1);
-        sheet.facts.insert(index, (name.to_owned(), page.clone()));
+        let index = url_index.map_or(0, |url_index| url_index + 1);
+        page.facts.insert(index, (name.to_owned(), url.clone()));
     }
-    sheets
+    pages
 }
 
 /// Adds the embargo to the English and the Spanish sheet, with this advice.
-fn with_embargo(mut sheets: [Sheet; 2], guide: &GuideFacts, advice: [&str; 2]) -> [Sheet; 2] {
-    const PLANNED: [(&str, &str); 2] = [
+fn with_embargo(mut pages: [Sheet; 2], guide: &GuideFacts, advice: [&str; 2]) -> [Sheet; 2] {
+    const RELEASE_LABELS: [(&str, &str); 2] = [
         ("Planned release", "%b %-d, %-I:%M %p (UTC%:z)"),
         ("Publicación prevista", "%F, %H:%M (UTC%:z)"),
     ];
     if let Some(time) = &guide.embargo {
-        for ((sheet, advice), (name, format)) in sheets.iter_mut().zip(advice).zip(PLANNED) {
-            let planned = time.strftime(format).to_string();
-            sheet
-                .facts
-                .extend(facts([("Embargo", advice), (name, &planned)]));
+        for ((page, advice), (name, format)) in pages.iter_mut().zip(advice).zip(RELEASE_LABELS) {
+            let time_text = time.strftime(format).to_string();
+            page.facts
+                .extend(facts([("Embargo", advice), (name, &time_text)]));
         }
     }
-    sheets
+    pages
 }
 
 /// Adds this advice to the English and the Spanish sheet, if the election has contests.
-fn with_contests(mut sheets: [Sheet; 2], guide: &GuideFacts, advice: [&str; 2]) -> [Sheet; 2] {
+fn with_contests(mut pages: [Sheet; 2], guide: &GuideFacts, advice: [&str; 2]) -> [Sheet; 2] {
     if guide.has_contests {
         let translations = ["Contests", "Contiendas"].into_iter().zip(advice);
-        for (sheet, fact) in sheets.iter_mut().zip(translations) {
-            sheet.facts.extend(facts([fact]));
+        for (page, fact) in pages.iter_mut().zip(translations) {
+            page.facts.extend(facts([fact]));
         }
     }
-    sheets
+    pages
 }
 
 /// Numbered steps.

@@ -176,13 +176,13 @@ impl ListOptions {
 
     /// Whether an option was given that cannot be applied to a rule file.
     pub(crate) fn needs_list(&self) -> bool {
-        let others = Self {
+        let without_list = Self {
             yes: self.yes,
             embargo: self.embargo.clone(),
             safeguards: self.safeguards,
             ..Self::default()
         };
-        *self != others
+        *self != without_list
     }
 
     /// Reads the list and asks for what the options leave open, except [`Self::with_embargo`]. Writes no file.
@@ -196,10 +196,10 @@ impl ListOptions {
         let has_one_contest = !self.candidates.is_empty()
             || self.candidates_file.is_some()
             || self.winning.flag_values() != Winning::default();
-        let may_have_both =
+        let may_have_contests =
             !has_one_contest && self.contests.as_deref().is_none_or(|it| it == file);
-        let mut contest_sheet = None;
-        if let Some([precincts, contests]) = may_have_both
+        let mut contest_tab = None;
+        if let Some([precincts, contests]) = may_have_contests
             .then(|| contest_file::both_sheets(file))
             .flatten()
             && (self.contests.is_some()
@@ -207,16 +207,16 @@ impl ListOptions {
         {
             let precincts = options.precincts.sheet.get_or_insert(precincts);
             output.say(&format!("the precincts are read from the sheet `{precincts}`, and the contests from `{contests}`"));
-            (options.contests, contest_sheet) = (Some(file.to_owned()), Some(contests));
+            (options.contests, contest_tab) = (Some(file.to_owned()), Some(contests));
         }
-        options.read_with(file, contest_sheet.as_deref(), defaults, output)
+        options.read_with(file, contest_tab.as_deref(), defaults, output)
     }
 
     /// `sheet` is that of the contests.
     fn read_with(
         &self,
         file: &Path,
-        sheet: Option<&str>,
+        tab: Option<&str>,
         defaults: Defaults,
         output: Output,
     ) -> Outcome<ImportResult> {
@@ -224,10 +224,10 @@ impl ListOptions {
         self.ballot.check(night)?;
         let contests = self.contests.as_deref();
         let contests = contests
-            .map(|it| ContestFile::read(it, sheet, warn))
+            .map(|it| ContestFile::read(it, tab, warn))
             .transpose()?;
         let contests = contests.as_ref();
-        let (reading, mut roster, (mut assigned, sheets)) = self
+        let (reading, mut roster, (mut contest_list, sheets)) = self
             .precincts
             .read(file, night, contests, self.yes, output)?;
         if self.ballot.has_canary(defaults) {
@@ -241,12 +241,12 @@ impl ListOptions {
             .or_fail(Exit::Usage, "the list is too long for one election")?;
         let (rules, mut settings) = match contests {
             Some(_) => {
-                contest_file::warn_of_unassigned(&assigned, &sheets, warn);
-                self.complete_questions(&mut assigned, output)?;
+                contest_file::warn_of_unassigned(&contest_list, &sheets, warn);
+                self.complete_questions(&mut contest_list, output)?;
                 let ballot = self.ballot.ballot(night, &[], defaults, dialogue)?;
                 let rules =
-                    candidates::rules_of_contests(night, &assigned, &sheets, &ballot, warn)?;
-                (rules, self.delegates_of(&assigned)?)
+                    candidates::rules_of_contests(night, &contest_list, &sheets, &ballot, warn)?;
+                (rules, self.delegates_of(&contest_list)?)
             }
             None => self.rules(night, defaults, output)?,
         };
@@ -301,7 +301,7 @@ impl ListOptions {
     ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
         let CandidateList {
             names,
-            winning: from_file,
+            winning: file_winning,
             delegates,
         } = self.candidates(output)?;
         // A caucus has its own rule, and its list may have any column `delegates`.
@@ -318,7 +318,7 @@ impl ListOptions {
             .title
             .as_deref()
             .filter(|_| !is_question && !night.awards());
-        let mut winning = self.winning.merge(title, from_file)?;
+        let mut winning = self.winning.merge(title, file_winning)?;
         if is_question {
             let name = ballot.title.as_deref().unwrap_or("Yes or no");
             winning.needs = winning.needs.or_else(|| Winning::of_name(name).needs);

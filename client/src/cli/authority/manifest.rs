@@ -53,8 +53,8 @@ pub(super) fn parse_manifest(text: &str, file: &Path) -> Outcome<Manifest> {
 
 /// Reads the version in a folder: the signed manifest if there is one, else the unsigned text.
 pub(super) fn read_version(folder: &Path) -> Outcome<(Manifest, Hash)> {
-    let signed = Some(folder.join("manifest.note")).filter(|file| file.exists());
-    let file = signed.unwrap_or_else(|| folder.join("manifest.txt"));
+    let note_file = Some(folder.join("manifest.note")).filter(|file| file.exists());
+    let file = note_file.unwrap_or_else(|| folder.join("manifest.txt"));
     let text = read_manifest(&file)?.text;
     match Leaf::parse_text(&text) {
         Ok(Leaf::Manifest(manifest)) => Ok((*manifest, merkle::sha256(text.as_bytes()))),

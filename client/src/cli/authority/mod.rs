@@ -365,8 +365,8 @@ impl FetchBundle {
             trust::open_at(folder, Some(self.fingerprint))?.bundle
         } else {
             let connections = self.network.connect()?;
-            let fetched = bundle::fetch_to_keep(&connections, self.fingerprint).await;
-            fetched.map_err(|error| fetch_failure(&error))?.0
+            let answer = bundle::fetch_to_keep(&connections, self.fingerprint).await;
+            answer.map_err(|error| fetch_failure(&error))?.0
         };
         bundle::write_folder(&bundle, &self.folder).or_unwritable(&self.folder)?;
         let trust = Trust {
@@ -410,10 +410,10 @@ impl ShowElection {
         let groups = latest.rules().groups().iter();
         let versions = election.versions().iter().map(|version| {
             let manifest = version.manifest();
-            let before = manifest
+            let previous = manifest
                 .previous
                 .and_then(|hash| election.version_of(&hash));
-            manifest_facts(manifest, before.map(Version::manifest))
+            manifest_facts(manifest, previous.map(Version::manifest))
                 .with_any("leaf", version.leaf().map(merkle::LeafIndex::get))
         });
         let mut facts = Facts::default()
@@ -449,19 +449,19 @@ impl ShowElection {
 
 /// The roles to list. Most elections cannot have readers.
 fn roles(manifest: &Manifest) -> impl Iterator<Item = &Role> {
-    let all = Role::ALL.iter();
-    all.filter(|role| **role != Role::Reader || manifest.keys_of(Role::Reader).next().is_some())
+    let roles = Role::ALL.iter();
+    roles.filter(|role| **role != Role::Reader || manifest.keys_of(Role::Reader).next().is_some())
 }
 
 /// The facts of a manifest version, and what it changes from the previous one.
-fn manifest_facts(manifest: &Manifest, before: Option<&Manifest>) -> Facts {
-    let changes = before.map(|before| ceremony::differences(before, manifest));
+fn manifest_facts(manifest: &Manifest, previous: Option<&Manifest>) -> Facts {
+    let changes = previous.map(|previous| ceremony::differences(previous, manifest));
     let ids = |lines: &[NodeLine]| -> Vec<String> {
         let label = |node: &NodeLine| format!("{} (ordinal {})", node.id, node.ordinal);
         lines.iter().map(label).collect()
     };
     let witnesses = manifest.witnesses.iter().map(|witness| witness.id.as_str());
-    let people = |role: &Role| format!("{} {role}", manifest.keys_of(*role).count());
+    let key_count = |role: &Role| format!("{} {role}", manifest.keys_of(*role).count());
     Facts::default()
         .with("version", manifest.version)
         .with("origin", manifest.origin.to_string())
@@ -469,7 +469,7 @@ fn manifest_facts(manifest: &Manifest, before: Option<&Manifest>) -> Facts {
         .with("nodes", ids(&manifest.nodes))
         .with("spares", ids(&manifest.spares))
         .with("witnesses", witnesses.collect::<Vec<_>>())
-        .with("people", roles(manifest).map(people).collect::<Vec<_>>())
+        .with("people", roles(manifest).map(key_count).collect::<Vec<_>>())
         .with("receipt_quorum", manifest.receipt_quorum())
         .with("final_quorum", manifest.final_quorum())
         .with("opens", timestamp(manifest.opens).to_string())
@@ -492,12 +492,13 @@ fn parse_witness(text: &str) -> Result<WitnessPlan, String> {
 
 /// Reads `clients,peers,operations`.
 pub(crate) fn addresses(text: &str) -> Result<[SocketAddr; 3], String> {
-    let parse = |part: &str| {
-        part.parse::<SocketAddr>()
-            .map_err(|error| format!("`{part}`: {error}"))
+    let parse = |address: &str| {
+        address
+            .parse::<SocketAddr>()
+            .map_err(|error| format!("`{address}`: {error}"))
     };
-    let parts = text.split(',').map(parse).collect::<Result<Vec<_>, _>>()?;
-    parts
+    let addresses = text.split(',').map(parse).collect::<Result<Vec<_>, _>>()?;
+    addresses
         .try_into()
         .map_err(|_| "give three addresses: clients, peers, operations".to_owned())
 }

@@ -109,7 +109,7 @@ struct PlanFile {
 impl PlanFile {
     /// Reads `opens` or `closes`, with the zone to show it in. The machine's own zone is never used, because a plan
     /// must mean the same on every machine.
-    fn moment(
+    fn resolve_time(
         &self,
         file: &Path,
         field: &str,
@@ -155,8 +155,8 @@ pub(super) fn read(
     let (people_file, people) = text(&plan.people)?;
     let (machines_file, machines) = text(&plan.machines)?;
     let machines = Machines::parse(&machines_file, &machines)?;
-    let (opens, zone) = plan.moment(file, "opens", &plan.opens)?;
-    let (closes, _) = plan.moment(file, "closes", &plan.closes)?;
+    let (opens, zone) = plan.resolve_time(file, "opens", &plan.opens)?;
+    let (closes, _) = plan.resolve_time(file, "closes", &plan.closes)?;
     output.say(&hours_in_words(opens, closes, &zone));
     let invalid = |what: &str| invalid_plan(file, what);
     Ok(Parts {
@@ -188,11 +188,11 @@ fn read_election_file<T: ToString>(
     output: Output,
     file: &Path,
     parse: impl FnOnce(&str) -> Result<T, LineError>,
-    expected: ExpectedFileKind,
+    kind: ExpectedFileKind,
 ) -> Outcome<T> {
     let parsed = files::read_lines(file, parse)
         .and_then(|parsed| parsed.map_err(|error| invalid_plan(file, &error.to_string())))
-        .map_err(|failure| expected.or_other(file, failure))?;
+        .map_err(|failure| kind.or_other(file, failure))?;
     files::report_normalisation(output, file, &parsed.to_string())?;
     Ok(parsed)
 }
@@ -220,12 +220,12 @@ impl Machines {
     }
 
     fn add(&mut self, line: &str) -> Option<()> {
-        let (keyword, rest) = line.split_once(' ')?;
+        let (keyword, fields) = line.split_once(' ')?;
         match keyword {
-            "node" => self.nodes.push(node(rest)?),
-            "spare" => self.spares.push(node(rest)?),
+            "node" => self.nodes.push(node(fields)?),
+            "spare" => self.spares.push(node(fields)?),
             "witness" => {
-                let (id, key) = rest.split_once(' ')?;
+                let (id, key) = fields.split_once(' ')?;
                 self.witnesses.push(WitnessLine {
                     id: NodeId::parse(id)?,
                     key: VerifierKey::parse(key).ok()?,

@@ -91,33 +91,33 @@ impl PromoteRehearsal {
         let names = ceremony::names_of(latest.manifest());
         let now = SystemClock::start().unix();
         let progress = Progress::for_keys(output, &plan.roster);
-        let made = ceremony::make_for(plan, &names, &mut SystemRandom, now)?;
-        let reused = ceremony::carried_over(rehearsal.versions(), &made);
-        if !reused.is_empty() {
+        let live = ceremony::make_for(plan, &names, &mut SystemRandom, now)?;
+        let reused_names = ceremony::carried_over(rehearsal.versions(), &live);
+        if !reused_names.is_empty() {
             let failure = Failure::new(
                 Exit::Usage,
                 "the live election would share names or keys with the rehearsal; nothing was written",
             )
             .advise("give other names with --election and --origin");
-            return Err(failure.why_each(reused));
+            return Err(failure.why_each(reused_names));
         }
-        let written = ceremony::write(&made, &self.out, now)
+        let written = ceremony::write(&live, &self.out, now)
             .or_fail(Exit::Failed, "the election was not written")
             .advise("give a folder that is empty or does not exist yet")?;
         drop(progress);
-        self.calendar.write(&written, made.plan.opens)?;
+        self.calendar.write(&written, live.plan.opens)?;
         warn(&format!(
             "every secret key of this live election is in `{}`, unencrypted; anybody with a copy can sign as any \
              chair, publisher or node. For a night that counts, run `tally election setup` instead",
             self.out.display()
         ));
         let facts = Facts::default()
-            .with("election", made.plan.election.as_str())
-            .with("kind", made.plan.kind.to_string())
-            .with("fingerprint", made.fingerprint.to_string())
+            .with("election", live.plan.election.as_str())
+            .with("kind", live.plan.kind.to_string())
+            .with("fingerprint", live.fingerprint.to_string())
             .with("rehearsal", rehearsal.id().as_str())
             .with("folder", &self.out)
-            .with("hand_out", handout_list(&made));
+            .with("hand_out", handout_list(&live));
         let headline = "All keys are new, and those of the rehearsal do not work. Hand out everything on this list.";
         output.facts("tally.promoted/v1", headline, &facts)
     }
@@ -146,28 +146,28 @@ impl PromoteRehearsal {
 }
 
 /// Everything that must be handed out again, because nothing from the rehearsal works.
-fn handout_list(made: &ceremony::Made) -> Vec<String> {
+fn handout_list(live: &ceremony::Made) -> Vec<String> {
     let mut lines = vec![
-        format!("the fingerprint {}, in print", made.fingerprint),
+        format!("the fingerprint {}, in print", live.fingerprint),
         "the bundle, and the certificate ca.crt for clients".to_owned(),
         format!(
             "{} units: the cards of chair, spare and secretary, and the vouchers; \
              collect and destroy those of the rehearsal",
-            made.units.len()
+            live.units.len()
         ),
     ];
-    for node in &made.nodes {
+    for node in &live.nodes {
         lines.push(format!(
             "node {}: node.toml, both keys, certificates; an empty data directory",
             node.id
         ));
     }
-    for (role, keys) in &made.people {
+    for (role, keys) in &live.people {
         let names: Vec<&str> = keys
             .iter()
             .map(|key| key.verifier().name().as_str())
             .collect();
-        let what = match role {
+        let kind = match role {
             Role::Authority => "keys of the authority, to offline machines",
             Role::Admin
             | Role::Observer
@@ -177,7 +177,7 @@ fn handout_list(made: &ceremony::Made) -> Vec<String> {
             | Role::Registrar
             | Role::Reviewer => "keys",
         };
-        lines.push(format!("{role}: {what}: {}", names.join(", ")));
+        lines.push(format!("{role}: {kind}: {}", names.join(", ")));
     }
     lines
 }

@@ -73,17 +73,17 @@ impl PrintSheets {
         let kinds = kinds_of_spares(rules, &sheets);
         warn_of_missing_letters(rules, &sheets);
         let progress = Progress::start(output, "drawing", sheets.len(), "sheets");
-        let printed = pdf::sheets_with_spares_of(self.paper.into(), &election, &sheets, &kinds)
+        let document = pdf::sheets_with_spares_of(self.paper.into(), &election, &sheets, &kinds)
             .or_fail(Exit::Failed, "cannot draw the sheets")?;
-        files::write_new(&self.out, &printed.pdf)?;
+        files::write_new(&self.out, &document.pdf)?;
         drop(progress);
-        let blank = self.blank.map_or(0, usize::from);
+        let spare_count = self.blank.map_or(0, usize::from);
         let facts = Facts::default()
             .with("election", election.id().as_str())
             .with("kind", election.kind().to_string())
-            .with("units", sheets.len() - blank)
-            .with("blank", blank * kinds.len().max(1))
-            .with("pages", printed.pages)
+            .with("units", sheets.len() - spare_count)
+            .with("blank", spare_count * kinds.len().max(1))
+            .with("pages", document.pages)
             .with("file", &self.out);
         output.facts("tally.printed-sheets/v1", "", &facts)
     }
@@ -121,7 +121,7 @@ impl PrintSheets {
             .iter()
             .map(|name| publish::county_in(roster, name));
         let counties = counties.collect::<Outcome<Vec<_>>>()?;
-        self.expect_known(units, &counties)?;
+        self.check_selection(units, &counties)?;
         let is_all = counties.is_empty() && self.unit.is_empty() && self.blank.is_none();
         let selected = units.iter().filter(|unit| {
             is_all && !unit.id.is_canary()
@@ -141,17 +141,17 @@ impl PrintSheets {
         Ok(unit_sheets.chain(spares).collect())
     }
 
-    fn expect_known(&self, units: &[Unit], counties: &[CountyId]) -> Outcome<()> {
-        let unknown = self
+    fn check_selection(&self, units: &[Unit], counties: &[CountyId]) -> Outcome<()> {
+        let unknown_units = self
             .unit
             .iter()
             .filter(|id| units.iter().all(|unit| unit.id != **id));
-        let empty = counties
+        let empty_counties = counties
             .iter()
             .filter(|id| units.iter().all(|unit| unit.county() != Some(id)));
-        let causes: Vec<String> = unknown
+        let causes: Vec<String> = unknown_units
             .map(|id| format!("unit `{id}` is not on the roster, or was closed or merged"))
-            .chain(empty.map(|id| format!("no precinct of county `{id}` meets")))
+            .chain(empty_counties.map(|id| format!("no precinct of county `{id}` meets")))
             .collect();
         if causes.is_empty() {
             return Ok(());
@@ -164,13 +164,13 @@ impl PrintSheets {
 
 /// The kinds of sheets that the printed units have, or all kinds if only spares are printed.
 fn kinds_of_spares<'r>(rules: &'r Rules, sheets: &[ReportingSheet<'_>]) -> Vec<&'r Rules> {
-    let used: BTreeSet<_> = sheets
+    let sheet_ids: BTreeSet<_> = sheets
         .iter()
         .filter_map(|sheet| sheet.unit?.sheet())
         .collect();
     let kinds = rules
         .sheets()
-        .filter(|(id, _)| used.is_empty() || used.contains(id));
+        .filter(|(id, _)| sheet_ids.is_empty() || sheet_ids.contains(id));
     kinds.map(|(_, kind)| kind).collect()
 }
 

@@ -18,9 +18,9 @@ pub(crate) use assemble::Assemble;
 pub(crate) use sign::SignManifest;
 
 /// Checks that every signature so far is a valid one of the authority.
-fn check_signed(authorising: &Manifest, input: &ManifestFile) -> Outcome<()> {
+fn check_signed(governing: &Manifest, input: &ManifestFile) -> Outcome<()> {
     for line in &input.signatures {
-        let key = authorising
+        let key = governing
             .keys_of(Role::Authority)
             .find(|key| key.claims(line));
         if !key.is_some_and(|key| key.verifies(&input.text, line)) {

@@ -38,11 +38,11 @@ struct DisputeFacts<'a> {
 struct Plan {
     disputes: Vec<Leaf>,
     /// How many cells the key has disputed in the log.
-    repeated: usize,
+    repeated_cells: usize,
     /// How many cells it has disputed in notes that have not arrived.
-    waiting: usize,
+    unsent_cells: usize,
     /// The units that were corrected or withheld since the comparison.
-    changed: Vec<String>,
+    changed_units: Vec<String>,
 }
 
 /// Shows the disputes, asks, signs and sends them, and prints what became of each.
@@ -75,10 +75,10 @@ pub(super) async fn raise(
             Vec::new(),
         ),
         Some(signer) if session.options.dry_run => {
-            let planned = format!(
+            let dry_run_text = format!(
                 "{signer} would sign {count_text}; nothing was signed and nothing was sent"
             );
-            (vec![preview, planned], Vec::new())
+            (vec![preview, dry_run_text], Vec::new())
         }
         Some(signer) => {
             session.prompt_output().say(&preview);
@@ -95,16 +95,16 @@ pub(super) async fn raise(
     let facts = DisputeFacts {
         listing,
         disputes: disputes.collect(),
-        cells_disputed_before: plan.repeated,
-        cells_in_outbox: plan.waiting,
-        units_changed: &plan.changed,
+        cells_disputed_before: plan.repeated_cells,
+        cells_in_outbox: plan.unsent_cells,
+        units_changed: &plan.changed_units,
     };
     session.output.result(SCHEMA, &facts, || lines.join("\n"))?;
-    let unfinished = [
-        Exit::NoAnswer.unless(plan.waiting == 0),
-        Exit::Failed.unless(plan.changed.is_empty()),
+    let plan_exits = [
+        Exit::NoAnswer.unless(plan.unsent_cells == 0),
+        Exit::Failed.unless(plan.changed_units.is_empty()),
     ];
-    let mut exits = results.iter().map(|it| it.exit).chain(unfinished);
+    let mut exits = results.iter().map(|it| it.exit).chain(plan_exits);
     Ok(exits.find(|exit| *exit != Exit::Done).unwrap_or(Exit::Done))
 }
 
@@ -130,7 +130,7 @@ impl Plan {
                 .map(|(unit, _)| current_report::find(connections, &unit.id));
             for ((unit, cells), report) in units.iter().zip(try_join_all(reports).await?) {
                 let Some(report) = report.filter(|report| is_unchanged(report, cells)) else {
-                    plan.changed.push(unit.id.to_string());
+                    plan.changed_units.push(unit.id.to_string());
                     continue;
                 };
                 let claims = cells.iter().map(|it| ClaimedCell {
@@ -153,16 +153,16 @@ impl Plan {
     /// Adds a dispute without the claims that were made before.
     fn add(&mut self, mut dispute: Dispute, recorded: &[Dispute], unsent: &[Dispute]) {
         let Dispute { cells, of, .. } = &mut dispute;
-        let repeated = cells.extract_if(.., |claim| {
+        let repeated_cells = cells.extract_if(.., |claim| {
             recorded.iter().any(|it| it.cells.contains(claim))
         });
-        self.repeated = self.repeated.saturating_add(repeated.count());
-        let waiting = cells.extract_if(.., |claim| {
+        self.repeated_cells = self.repeated_cells.saturating_add(repeated_cells.count());
+        let unsent_cells = cells.extract_if(.., |claim| {
             unsent
                 .iter()
                 .any(|it| it.of == *of && it.cells.contains(claim))
         });
-        self.waiting = self.waiting.saturating_add(waiting.count());
+        self.unsent_cells = self.unsent_cells.saturating_add(unsent_cells.count());
         cells.sort_by(|one, other| one.cell.cmp(&other.cell));
         if !cells.is_empty() {
             self.disputes.push(Leaf::Dispute(dispute));
@@ -171,11 +171,11 @@ impl Plan {
 
     fn remarks(&self) -> impl Iterator<Item = String> {
         let figures = |number: usize| (number > 0).then(|| counted(number, "figure"));
-        let changed = Some(self.changed.join(", ")).filter(|units| !units.is_empty());
+        let changed_units = Some(self.changed_units.join(", ")).filter(|units| !units.is_empty());
         [
-            figures(self.repeated).map(|it| format!("Left out: {it} that this key has disputed already.")),
-            figures(self.waiting).map(|it| format!("Left out: {it} in disputes that wait in the outbox. Run `tally outbox send`.")),
-            changed.map(|it| format!("Left out, because their results have just changed: {it}. Run the command again.")),
+            figures(self.repeated_cells).map(|it| format!("Left out: {it} that this key has disputed already.")),
+            figures(self.unsent_cells).map(|it| format!("Left out: {it} in disputes that wait in the outbox. Run `tally outbox send`.")),
+            changed_units.map(|it| format!("Left out, because their results have just changed: {it}. Run the command again.")),
         ]
         .into_iter()
         .flatten()
@@ -227,12 +227,12 @@ async fn send_all(session: &SigningSession, disputes: &[Leaf]) -> Outcome<Vec<Se
         .say(&format!("sending {}", counted(disputes.len(), "dispute")));
     let mut results = Vec::new();
     for leaves in disputes.chunks(MAX_IN_FLIGHT) {
-        let sending = leaves.iter().map(|leaf| async {
+        let sends = leaves.iter().map(|leaf| async {
             session
                 .send_with_output(quiet, &session.sign(leaf, Vec::new())?)
                 .await
         });
-        let batch = try_join_all(sending).await?;
+        let batch = try_join_all(sends).await?;
         let has_failed = batch.iter().all(|it| it.exit != Exit::Done);
         results.extend(batch);
         if has_failed {

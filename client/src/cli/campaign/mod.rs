@@ -81,7 +81,7 @@ pub(crate) struct Compare {
     #[command(flatten)]
     remote: Remote,
     #[command(flatten)]
-    kept: OutboxFolder,
+    outbox: OutboxFolder,
     #[command(flatten)]
     passphrases: Passphrases,
 }
@@ -91,16 +91,16 @@ const SCHEMA: &str = "tally.compared/v1";
 impl Compare {
     pub(crate) async fn run(mut self, output: Output) -> Outcome {
         let session = self.open(output).await?;
-        let only = self.chosen_contest(session.rules())?;
+        let contest = self.chosen_contest(session.rules())?;
         if self.template {
-            return self.write_template(&session, only);
+            return self.write_template(&session, contest);
         }
         let connections = session.live_connections().ok_or_else(|| {
             Failure::new(Exit::NoAnswer, "no node of this election responds")
                 .advise("check --nodes and the fingerprint; `tally status` shows each node")
         })?;
         let (published, tree_size) = fetch(connections, &session.election).await?;
-        let headings = Headings::preferring(&published.rules, only.and_then(contest_id));
+        let headings = Headings::preferring(&published.rules, contest.and_then(contest_id));
         let table = headings.open(&self.file, self.sheet.as_deref(), &self.columns);
         let table = checked_list(table, &self.file, "figures", warn)?;
         let choices = Choices {
@@ -108,24 +108,25 @@ impl Compare {
             figures: self.figures.clone(),
         };
         let layout = Layout::of(&table, &headings, &published.rules, &choices)
-            .map_err(|why| self.unusable().why(why))?;
+            .map_err(|why| self.unusable_file().why(why))?;
         let (counts, added) = self.counts(&layout, &published.roster)?;
-        let parts = self.parts(&counts, &published, only)?;
-        let comparisons = parts
+        let contests = self.by_contest(&counts, &published, contest)?;
+        let comparisons = contests
             .iter()
             .map(|(counts, published)| Comparison::of(counts, published));
         let comparisons = comparisons
             .collect::<Result<Vec<_>, _>>()
             .or_fail(Exit::Usage, "the figures are too large to add up")
             .advise("look for a column of other numbers under a candidate's heading")?;
-        let parts = parts.iter().zip(&comparisons);
-        let parts = parts.map(|((_, published), it)| PartListing::new(published, it, self.top));
+        let contests = contests.iter().zip(&comparisons);
+        let contests =
+            contests.map(|((_, published), it)| PartListing::new(published, it, self.top));
         let listing = Listing {
             tree_size,
             layout: &layout,
             left_out: &counts.left_out,
             added: &added,
-            parts: parts.collect(),
+            parts: contests.collect(),
         };
         match &self.dispute {
             Some(reason) => disputes::raise(&session, connections, &listing, reason).await,
@@ -149,7 +150,7 @@ impl Compare {
             yes: self.yes,
             patience: self.patience,
             remote: self.remote.clone(),
-            kept: self.kept.clone(),
+            outbox: self.outbox.clone(),
             passphrases: std::mem::take(&mut self.passphrases),
         };
         let keys = Vec::from_iter(self.key.take().filter(|_| self.dispute.is_some()));
@@ -174,41 +175,42 @@ impl Compare {
                     .advise("leave out --contest"),
             );
         }
-        let part = rules.part_named(name);
-        let known: Vec<String> = rules
+        let contest_rules = rules.part_named(name);
+        let ids: Vec<String> = rules
             .parts()
             .filter_map(contest_id)
             .map(|id| id.to_string())
             .collect();
-        part.map(Some)
-            .ok_or_else(|| Failure::unknown("contest", name, known.iter()))
+        contest_rules
+            .map(Some)
+            .ok_or_else(|| Failure::unknown("contest", name, ids.iter()))
     }
 
     /// The campaign's and the published figures of each contest that the file has, or of the election if it has none.
-    fn parts(
+    fn by_contest(
         &self,
         counts: &Counts,
         published: &PublishedSheets,
-        only: Option<&Rules>,
+        contest: Option<&Rules>,
     ) -> Outcome<Vec<(Counts, PublishedSheets)>> {
         let PublishedSheets { rules, roster, .. } = published;
-        let chosen = rules
-            .parts()
-            .filter(|part| only.is_none_or(|only| contest_id(only) == contest_id(part)));
-        let parts = chosen.filter_map(|part| {
-            let counts = counts.part(rules, roster, part, only.is_some());
-            (!counts.units.is_empty()).then(|| (counts, published.part(part)))
+        let selected = rules.parts().filter(|contest_rules| {
+            contest.is_none_or(|contest| contest_id(contest) == contest_id(contest_rules))
         });
-        let parts: Vec<_> = parts.collect();
-        if parts.is_empty() {
+        let contests = selected.filter_map(|contest_rules| {
+            let counts = counts.part(rules, roster, contest_rules, contest.is_some());
+            (!counts.units.is_empty()).then(|| (counts, published.part(contest_rules)))
+        });
+        let contests: Vec<_> = contests.collect();
+        if contests.is_empty() {
             let why =
                 "it has no figures of this contest; without --contest the others are compared";
-            return Err(self.unusable().why(why));
+            return Err(self.unusable_file().why(why));
         }
-        Ok(parts)
+        Ok(contests)
     }
 
-    fn write_template(&self, session: &SigningSession, only: Option<&Rules>) -> Outcome {
+    fn write_template(&self, session: &SigningSession, contest: Option<&Rules>) -> Outcome {
         if !self
             .file
             .extension()
@@ -225,8 +227,8 @@ impl Compare {
             "give a new name, or leave out --template to compare this file",
         )?;
         let (rules, roster) = (session.rules(), session.election.latest().roster());
-        let bytes = match only {
-            Some(part) => template_of(rules, roster, part),
+        let bytes = match contest {
+            Some(contest_rules) => template_of(rules, roster, contest_rules),
             None => template(rules, roster),
         };
         let bytes = bytes.or_unwritable(&self.file)?;
@@ -239,7 +241,7 @@ impl Compare {
         let (mut counts, added) = Counts::read_with_sums(layout, roster);
         if counts.units.is_empty() && counts.left_out.is_empty() {
             return Err(self
-                .unusable()
+                .unusable_file()
                 .why("all its cells for figures are empty")
                 .advise("fill in the figures that you have, and save the file"));
         }
@@ -247,7 +249,7 @@ impl Compare {
             let causes = counts.left_out.iter().take(3);
             let causes =
                 causes.filter_map(|it| Some(format!("line {}: {}", it.lines.first()?, it.why)));
-            return Err(self.unusable().why("no row can be used").why_each(causes).advise(format!(
+            return Err(self.unusable_file().why("no row can be used").why_each(causes).advise(format!(
                 "precincts were looked up by `{}`; choose a column with `--column id=HEADER`, or none with `--column name=`",
                 layout.place_columns().join("`, `")
             )));
@@ -269,7 +271,7 @@ impl Compare {
         Ok((counts, added))
     }
 
-    fn unusable(&self) -> Failure {
+    fn unusable_file(&self) -> Failure {
         Failure::new(
             Exit::Usage,
             format!("`{}` cannot be compared", self.file.display()),
@@ -278,8 +280,8 @@ impl Compare {
     }
 }
 
-fn contest_id(part: &Rules) -> Option<ContestId> {
-    part.contest().map(|contest| contest.id)
+fn contest_id(contest_rules: &Rules) -> Option<ContestId> {
+    contest_rules.contest().map(|contest| contest.id)
 }
 
 /// Fetches the published sheets, and the size of the log that they are from.
@@ -325,16 +327,16 @@ async fn fetch(connections: &Connections, election: &Election) -> Outcome<(Publi
         )));
     }
     let (rules, roster) = (election.latest().rules(), election.latest().roster());
-    let mut added = Vec::new();
+    let mut added_units = Vec::new();
     let ids = results
         .units
         .iter()
         .filter_map(|row| UnitId::parse(&row.unit).ok());
     for id in ids.filter(|id| roster.unit(id).is_none()) {
-        added.extend(current_report::fetch_unit(connections, &id).await);
+        added_units.extend(current_report::fetch_unit(connections, &id).await);
     }
-    let published =
-        PublishedSheets::of(rules, roster, added, &results.units).map_err(unusable_results)?;
+    let published = PublishedSheets::of(rules, roster, added_units, &results.units)
+        .map_err(unusable_results)?;
     Ok((
         published.with_withdrawn(&results.withdrawn),
         results.tree_size,

@@ -42,7 +42,7 @@ pub(crate) struct ListOutbox {
     #[arg(default_value = "")]
     start: String,
     #[command(flatten)]
-    kept: OutboxFolder,
+    outbox: OutboxFolder,
 }
 
 /// Send every entry without a receipt, with the same bytes as before.
@@ -73,7 +73,7 @@ pub(crate) struct Send {
     #[command(flatten)]
     reader: ReadKeyFlag,
     #[command(flatten)]
-    kept: OutboxFolder,
+    outbox: OutboxFolder,
 }
 
 /// Copy reports and receipts to a folder, for example to take them to another machine.
@@ -85,11 +85,11 @@ pub(crate) struct ExportOutbox {
     #[arg(default_value = "")]
     start: String,
     #[command(flatten)]
-    kept: OutboxFolder,
+    outbox: OutboxFolder,
 }
 
 #[derive(Serialize)]
-struct Row {
+struct EntryRow {
     entry: String,
     act: String,
     state: &'static str,
@@ -117,10 +117,10 @@ fn find_entries(outbox: &Outbox<Directory>, prefix: &str) -> Outcome<Vec<Entry>>
 
 impl ListOutbox {
     fn run(self, output: Output) -> Outcome {
-        let outbox = self.kept.open()?;
-        let entries: Vec<Row> = find_entries(&outbox, &self.start)?
+        let outbox = self.outbox.open()?;
+        let entries: Vec<EntryRow> = find_entries(&outbox, &self.start)?
             .iter()
-            .map(Row::from_entry)
+            .map(EntryRow::from_entry)
             .collect();
         if entries.is_empty() {
             output.say(&format!(
@@ -130,14 +130,14 @@ impl ListOutbox {
         }
         let facts = Facts::default().with("entries", &entries);
         output.result("tally.outbox/v1", &facts, || {
-            let lines: Vec<String> = entries.iter().map(Row::to_text).collect();
+            let lines: Vec<String> = entries.iter().map(EntryRow::to_text).collect();
             lines.join("\n")
         })
     }
 }
 
-impl Row {
-    fn from_entry(entry: &Entry) -> Row {
+impl EntryRow {
+    fn from_entry(entry: &Entry) -> EntryRow {
         let leaf = SignedNote::parse(&entry.note)
             .ok()
             .and_then(|note| Leaf::parse(&note).ok());
@@ -150,7 +150,7 @@ impl Row {
                 (index.map(|receipt| receipt.index().get()), None)
             }
         };
-        Row {
+        EntryRow {
             entry: entry.name.to_string(),
             act: leaf.map_or_else(|| "not a note".to_owned(), |leaf| leaf.kind().to_string()),
             state: entry.state.word(),
@@ -174,14 +174,14 @@ impl Row {
 
 impl Send {
     async fn send(self, output: Output) -> Outcome {
-        let outbox = self.kept.open()?;
-        let mut pending = find_entries(&outbox, &self.start)?;
-        pending.retain(|entry| match &entry.state {
+        let outbox = self.outbox.open()?;
+        let mut entries = find_entries(&outbox, &self.start)?;
+        entries.retain(|entry| match &entry.state {
             State::Waiting | State::Recorded(_) => true,
             State::Refused(_) => self.refused,
             State::Receipted { .. } => false,
         });
-        if pending.is_empty() {
+        if entries.is_empty() {
             output.say("there is nothing to send");
             return print_results(output, &[]);
         }
@@ -195,7 +195,7 @@ impl Send {
         let connections = self.reader.add_to(output, connections)?;
         let client = Client::new(connections, Arc::clone(&opened.election));
         let (mut results, mut acts) = (Vec::new(), Vec::new());
-        for (name, note) in in_send_order(pending) {
+        for (name, note) in in_send_order(entries) {
             let leaf = Leaf::parse(&note).ok();
             let result = match self.confirm_send(output, &client, leaf.as_ref()).await? {
                 None => send::deliver(&outbox, &client, &name, &note, self.patience).await?,
@@ -325,7 +325,7 @@ fn worst_exit(results: &[SendResult]) -> Exit {
 
 impl ExportOutbox {
     fn run(self, output: Output) -> Outcome {
-        let outbox = self.kept.open()?;
+        let outbox = self.outbox.open()?;
         files::make_folder(&self.folder)?;
         let mut copied = Vec::new();
         for entry in find_entries(&outbox, &self.start)? {
@@ -338,9 +338,9 @@ impl ExportOutbox {
     }
 }
 
-fn copy(from: &Path, to: &Path, name: &str) -> Outcome<String> {
-    let target = to.join(name);
-    let bytes = files::read(&from.join(name))?;
+fn copy(source_dir: &Path, target_dir: &Path, name: &str) -> Outcome<String> {
+    let target = target_dir.join(name);
+    let bytes = files::read(&source_dir.join(name))?;
     // An earlier copy has the same or an older answer, so it may be overwritten.
     std::fs::write(&target, bytes).or_unwritable(&target)?;
     Ok(target.display().to_string())

@@ -101,7 +101,7 @@ struct ReceiptVerdict {
     #[serde(skip)]
     exit: Exit,
     #[serde(skip)]
-    shown: String,
+    figure_lines: String,
 }
 
 #[derive(Serialize)]
@@ -204,7 +204,7 @@ impl ReceiptVerdict {
             ignored: verification.ignored.clone(),
             unit: leaf.and_then(Leaf::unit).map(ToString::to_string),
             exit,
-            shown: leaf
+            figure_lines: leaf
                 .map(|leaf| figures_text(leaf, election))
                 .unwrap_or_default(),
             ..ReceiptVerdict::default()
@@ -286,7 +286,7 @@ fn read_note(file: &Path) -> Outcome<Vec<u8>> {
 }
 
 /// Reads a receipt that includes its report.
-fn read_whole(file: &Path) -> Outcome<UnverifiedReceipt> {
+fn read_full(file: &Path) -> Outcome<UnverifiedReceipt> {
     match read_any_form(file)? {
         Handed::Whole(receipt) => Ok(receipt),
         Handed::Compact(_) => Err(Failure::new(
@@ -335,19 +335,19 @@ fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &merkle::Hash, quiet: bool
             .collect::<Vec<_>>()
             .join("\n");
     }
-    let code = receipt::Fingerprint::of(*genesis);
-    let pin = if verdicts.pinned {
-        format!("\u{2713} The bundle has the fingerprint that you gave: {code}.")
+    let fingerprint = receipt::Fingerprint::of(*genesis);
+    let pin_line = if verdicts.pinned {
+        format!("\u{2713} The bundle has the fingerprint that you gave: {fingerprint}.")
     } else {
         format!(
-            "\u{2013} No fingerprint was given, so the bundle itself was not checked: {code}.\n  \
+            "\u{2013} No fingerprint was given, so the bundle itself was not checked: {fingerprint}.\n  \
              Compare this code with the published one."
         )
     };
     let rehearsal = "REHEARSAL: this receipt does not count for the live election.".to_owned();
     let receipts = verdicts.receipts.iter().map(ReceiptVerdict::to_text);
     (verdicts.rehearsal.then_some(rehearsal).into_iter())
-        .chain([pin])
+        .chain([pin_line])
         .chain(receipts)
         .collect::<Vec<_>>()
         .join("\n\n")
@@ -360,7 +360,7 @@ impl ReceiptVerdict {
             .iter()
             .map(|check| format!("  {} {}", check.mark, check.sentence));
         let ignored = self.ignored.iter().map(|line| format!("  \u{2013} {line}"));
-        let figures = self.shown.lines().map(|line| format!("    {line}"));
+        let figures = self.figure_lines.lines().map(|line| format!("    {line}"));
         let mut lines = vec![self.file.clone()];
         lines.extend(checks.chain(ignored).chain(figures));
         lines.push(self.sentence.clone());
@@ -370,7 +370,7 @@ impl ReceiptVerdict {
 
 impl ShowReceipt {
     fn run(self, output: Output) -> Outcome {
-        let receipt = read_whole(&self.file)?;
+        let receipt = read_full(&self.file)?;
         let checkpoint = receipt.checkpoint();
         let kind = Leaf::parse_entry(receipt.entry()).map(|(leaf, _)| leaf.kind().to_string());
         let code = receipt.code().to_string();

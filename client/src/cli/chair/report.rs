@@ -51,7 +51,7 @@ pub(crate) struct ReportSession {
     voucher: Option<VoucherCode>,
     evidence: Vec<Evidence>,
     /// The sheet from its file.
-    typed: Option<RawWorksheet>,
+    raw_sheet: Option<RawWorksheet>,
     /// The draft with the answers to the questions.
     draft: Option<Draft>,
     /// The findings for the sheet that is being sent.
@@ -74,12 +74,12 @@ impl ReportSession {
         let voucher = voucher.read(output, channel, sheet)?;
         check_channel(channel, voucher.as_ref(), &photos)?;
         let session = signers.open(output).await?;
-        let typed = sheet.map(sheet_file::read);
-        let (unit, typed) = match (channel, typed.transpose()?) {
-            (None, typed) => (chair_unit(&session).await?, typed),
-            (Some(_), Some(typed)) => {
-                let unit = sheet_file::unit_of_sheet(&session, &typed.unit).await?;
-                (unit, Some(typed))
+        let raw_sheet = sheet.map(sheet_file::read);
+        let (unit, raw_sheet) = match (channel, raw_sheet.transpose()?) {
+            (None, raw_sheet) => (chair_unit(&session).await?, raw_sheet),
+            (Some(_), Some(raw_sheet)) => {
+                let unit = sheet_file::unit_of_sheet(&session, &raw_sheet.unit).await?;
+                (unit, Some(raw_sheet))
             }
             (Some(_), None) => (sheet_file::unit_to_ask(&session, unit).await?, None),
         };
@@ -94,7 +94,7 @@ impl ReportSession {
             unit,
             channel,
             voucher,
-            typed,
+            raw_sheet,
             draft: None,
             findings: Vec::new(),
         })
@@ -102,7 +102,7 @@ impl ReportSession {
 
     /// Reads the sheet from its file, or asks for its figures, and checks every cell.
     pub(crate) fn worksheet(&mut self) -> Outcome<Worksheet> {
-        let raw = match self.typed.take() {
+        let raw = match self.raw_sheet.take() {
             Some(raw) => raw,
             None => self.ask()?,
         };
@@ -123,24 +123,24 @@ impl ReportSession {
         let output = self.session.output;
         let mut terminal = Terminal::new(output)?;
         let draft = Draft::open(self.session.outbox.disk().path(), &self.unit.id)?;
-        let earlier = draft.load();
-        if earlier.is_some() {
+        let old_answers = draft.load();
+        if old_answers.is_some() {
             output.say(&format!(
                 "earlier answers are in {}; press Enter to keep each of them",
                 draft.path().display()
             ));
         }
         let rules = self.session.rules();
-        let typed = prompts::ask_sheet(
+        let raw_sheet = prompts::ask_sheet(
             &mut terminal,
             &self.unit,
             rules,
-            earlier.unwrap_or_default(),
+            old_answers.unwrap_or_default(),
             |raw| draft.save(raw),
         );
-        let typed = typed.map_err(|failure| failure.advise(draft_advice(&draft)))?;
+        let raw_sheet = raw_sheet.map_err(|failure| failure.advise(draft_advice(&draft)))?;
         self.draft = Some(draft);
-        Ok(typed)
+        Ok(raw_sheet)
     }
 
     /// Finds a note in the outbox with the same figures for this unit, so that running the same command twice does not
@@ -153,7 +153,7 @@ impl ReportSession {
         if options.dry_run || options.sign_only.is_some() {
             return Ok(None);
         }
-        let mut other = None;
+        let mut other_report = None;
         let entries = self.session.outbox.list();
         for entry in entries.map_err(|error| send::outbox_failure(&error))? {
             let Some((note, submission)) = self.own_report(&entry.note) else {
@@ -161,8 +161,8 @@ impl ReportSession {
             };
             // If a report was refused and its key was replaced since, do not send it again with the
             // new key.
-            let refused = matches!(entry.state, State::Refused(_));
-            if refused && !self.has_same_signers(&note) {
+            let is_refused = matches!(entry.state, State::Refused(_));
+            if is_refused && !self.has_same_signers(&note) {
                 continue;
             }
             let is_receipted = matches!(entry.state, State::Receipted { .. });
@@ -170,17 +170,19 @@ impl ReportSession {
                 continue;
             }
             let figures = &submission.figures;
-            let same_channel =
+            let is_same_channel =
                 submission.channel == self.channel && submission.voucher == self.voucher;
-            if same_channel && figures.worksheet == *worksheet && figures.evidence == self.evidence
+            if is_same_channel
+                && figures.worksheet == *worksheet
+                && figures.evidence == self.evidence
             {
                 return Ok(Some(note));
             }
-            if !refused {
-                other = Some((entry.name, is_receipted));
+            if !is_refused {
+                other_report = Some((entry.name, is_receipted));
             }
         }
-        match other {
+        match other_report {
             Some((name, is_receipted)) => Err(Failure::new(
                 Exit::Conflict,
                 format!(
@@ -354,7 +356,7 @@ fn check_channel(
         Some(Channel::Room) => Some(("a report cannot have the channel `room`", SECRETARY_ADVICE)),
     };
     match problem {
-        Some((what, now)) => Err(Failure::new(Exit::Usage, what).advise(now)),
+        Some((what, advice)) => Err(Failure::new(Exit::Usage, what).advise(advice)),
         None => Ok(()),
     }
 }

@@ -37,26 +37,26 @@ impl BlankSheet {
             None => on_network(self.added_unit(output))?,
         };
         let text = client_core::sheet::Sheet::blank(&unit.id, version.rules().of_unit(&unit));
-        let blank = Facts::default()
+        let facts = Facts::default()
             .with("unit", unit.id.as_str())
             .with("name", &unit.name)
             .with("toml", &text);
-        output.result("tally.sheet/v1", &blank, || {
+        output.result("tally.sheet/v1", &facts, || {
             format!("# {}\n{text}", unit.name)
         })
     }
 
     async fn added_unit(&self, output: Output) -> Outcome<Unit> {
-        let unknown = || unknown_unit(&self.unit);
+        let not_found = || unknown_unit(&self.unit);
         if self.remote.network.nodes.is_empty() {
-            return Err(unknown().why("a unit that was added later is found only with --nodes"));
+            return Err(not_found().why("a unit that was added later is found only with --nodes"));
         }
         let unit = current_report::fetch_unit(
             &self.reader.connect(output, &self.remote.network)?,
             &self.unit,
         )
         .await;
-        unit.ok_or_else(|| unknown().why("neither the bundle nor a node that responds has it; under an embargo, give its chair's key with --read-key"))
+        unit.ok_or_else(|| not_found().why("neither the bundle nor a node that responds has it; under an embargo, give its chair's key with --read-key"))
     }
 }
 

@@ -30,8 +30,8 @@ pub(crate) async fn unit_to_ask(session: &SigningSession, id: Option<UnitId>) ->
         Failure::new(Exit::Usage, "neither a sheet nor a unit was given")
             .advise("give the sheet as a file, or --unit UNIT to be asked")
     })?;
-    let known = session.unit(&id).await;
-    known.ok_or_else(|| sheet::unknown_unit(&id))
+    let unit = session.unit(&id).await;
+    unit.ok_or_else(|| sheet::unknown_unit(&id))
 }
 
 /// Parses the name of a channel.

@@ -34,12 +34,12 @@ pub(super) async fn check(session: &SigningSession) -> Outcome<()> {
 
 /// Asks all nodes only if the first that answers says so, because an unreachable node must not delay a timely report.
 async fn is_before_opening(connections: &Connections, opens: UnixSeconds) -> bool {
-    let first = connections.any(|channel| async move {
+    let answer = connections.any(|channel| async move {
         let mut client = v1::status_client::StatusClient::new(channel);
         client.get_status(v1::GetStatusRequest {}).await
     });
     let is_early = |time: u64| time < opens.get();
-    if !first
+    if !answer
         .await
         .is_ok_and(|node| node.time.is_some_and(is_early))
     {

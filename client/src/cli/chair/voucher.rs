@@ -65,9 +65,9 @@ impl Voucher {
 /// Asks until the code is valid. The typed code is visible, because it must be compared with the chair's, and it can be
 /// used only once.
 fn ask_code() -> Outcome<VoucherCode> {
-    let typed = dialoguer::Input::<String>::new()
+    let input = dialoguer::Input::<String>::new()
         .with_prompt("the voucher that the chair reads out")
-        .validate_with(|typed: &String| VoucherCode::parse(typed.trim()).map(drop))
+        .validate_with(|input: &String| VoucherCode::parse(input.trim()).map(drop))
         .interact_text()?;
-    VoucherCode::parse(typed.trim()).or_fail(Exit::Interrupted, "no answer to the question")
+    VoucherCode::parse(input.trim()).or_fail(Exit::Interrupted, "no answer to the question")
 }

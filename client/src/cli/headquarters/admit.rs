@@ -44,7 +44,7 @@ impl Admit {
     pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
         let desks = self.signers.options.remote.network.desks()?;
         let session = self.signers.open(output).await?;
-        let mut waiting = Vec::new();
+        let mut enrolments = Vec::new();
         for offer in fetch_offers(&desks, &session).await? {
             let Some(person) = enrolment(&session, offer)? else {
                 continue;
@@ -59,12 +59,12 @@ impl Admit {
                 .prompt_output()
                 .say(&person.facts.lines().join("\n"));
             session.print_leaf(&person.leaf);
-            waiting.push(person);
+            enrolments.push(person);
         }
-        if !waiting.is_empty() {
-            session.confirm(&format!("Admit {} keys?", waiting.len()))?;
+        if !enrolments.is_empty() {
+            session.confirm(&format!("Admit {} keys?", enrolments.len()))?;
         }
-        let (people, exit) = match send(&session, waiting).await? {
+        let (people, exit) = match send(&session, enrolments).await? {
             SendOutcome::Finished { people, exit } => (people, exit),
             SendOutcome::Stopped(result) => return result.print(output),
         };
@@ -154,7 +154,7 @@ async fn fetch_offers(desks: &Desks, session: &SigningSession) -> Outcome<Vec<Of
     for list in &lists {
         for answer in desks.ask_each(list).await {
             match answer {
-                Ok(desk) => answers.push(desk),
+                Ok(state) => answers.push(state),
                 Err(error) => refusal = Some(error),
             }
         }
@@ -176,9 +176,9 @@ async fn fetch_offers(desks: &Desks, session: &SigningSession) -> Outcome<Vec<Of
             .why("a majority must agree, because a single node could show false keys")
             .advise("give all nodes in --nodes, and start those that are down"));
     }
-    let node_offers: Vec<Vec<Offer>> = answers.into_iter().map(|desk| desk.offered).collect();
-    let (agreed, others) = offers::compare(&node_offers, majority);
-    for (offer, node_count) in others {
+    let node_offers: Vec<Vec<Offer>> = answers.into_iter().map(|state| state.offered).collect();
+    let (agreed, disputed) = offers::compare(&node_offers, majority);
+    for (offer, node_count) in disputed {
         warn(&format!(
             "skipped: {} {}, because only {node_count} of {nodes} nodes list this key",
             offer.number.0, offer.name

@@ -71,7 +71,7 @@ pub(crate) struct StaffCards {
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL")]
     pages: Option<String>,
     #[command(flatten)]
-    second: SecondPages,
+    second_pages: SecondPages,
     /// The paper size.
     #[arg(long, value_enum, default_value_t = PaperSize::Letter)]
     paper: PaperSize,
@@ -82,7 +82,7 @@ pub(crate) struct StaffCards {
     #[command(flatten)]
     passphrases: Passphrases,
     #[command(flatten)]
-    kept: OutboxFolder,
+    outbox: OutboxFolder,
 }
 
 impl StaffCards {
@@ -90,16 +90,16 @@ impl StaffCards {
         let people = people(&self.list, warn)?;
         let registrars = self.passphrases.signers(output, &self.keys)?;
         let election = trust::open_folder(&self.remote.trust)?.election;
-        let (numbered, proven, signing) = on_network(async {
+        let (assignees, is_proven, signing) = on_network(async {
             let desks = self.remote.network.desks()?;
             let no_key = || Failure::new(Exit::Usage, "no registrar's key was given");
             let registrar = registrars.first().ok_or_else(no_key)?;
             let holders = card_holders(&desks, &election, registrar).await?;
-            let numbered = card_numbers::assign(people, self.first, &holders)?;
-            warn_of_key_holders(&election, &numbered);
-            self.confirm(output, &numbered)?;
-            self.confirm_roles(output, &numbered)?;
-            let cards = self.print(&election, &numbered)?;
+            let assignees = card_numbers::assign(people, self.first, &holders)?;
+            warn_of_key_holders(&election, &assignees);
+            self.confirm(output, &assignees)?;
+            self.confirm_roles(output, &assignees)?;
+            let cards = self.write_cards(&election, &assignees)?;
             let time = proof_time(&desks).await;
             let lists = match time {
                 Some(time) => notes_with_keys(&election, &cards, time, registrar),
@@ -121,33 +121,33 @@ impl StaffCards {
             } else {
                 SigningStart::Later
             };
-            Ok((numbered, time.is_some(), signing))
+            Ok((assignees, time.is_some(), signing))
         })?;
-        self.report(output, &numbered, proven, signing)
+        self.report(output, &assignees, is_proven, signing)
     }
 
     fn report(
         &self,
         output: Output,
-        numbered: &[NumberedPerson],
-        proven: bool,
+        assignees: &[NumberedPerson],
+        is_proven: bool,
         signing: SigningStart,
     ) -> Outcome {
-        if !proven {
+        if !is_proven {
             warn(UNPROVEN_WARNING);
         }
-        let numbers: Vec<u32> = numbered.iter().map(|card| card.number).collect();
-        let ended: Vec<String> = numbered
+        let numbers: Vec<u32> = assignees.iter().map(|card| card.number).collect();
+        let ended_cards: Vec<String> = assignees
             .iter()
             .filter_map(NumberedPerson::describe_replaced)
             .collect();
         let facts = Facts::default()
-            .with("people", numbered.len())
+            .with("people", assignees.len())
             .with("numbers", numbers)
-            .with_any("ended", ended)
+            .with_any("ended", ended_cards)
             .with("file", &self.out)
             .with("lists", self.lists_file())
-            .with("proven", proven)
+            .with("proven", is_proven)
             .with("signing", signing == SigningStart::Now);
         let suffix = match signing {
             SigningStart::Now => ", and their holders' signatures count",
@@ -169,24 +169,27 @@ impl StaffCards {
     }
 
     /// Names the cards that will end, and asks unless the list names each by its number.
-    fn confirm(&self, output: Output, numbered: &[NumberedPerson]) -> Outcome<()> {
+    fn confirm(&self, output: Output, assignees: &[NumberedPerson]) -> Outcome<()> {
         if !self.replace {
-            card_numbers::check_owners(numbered)?;
+            card_numbers::check_owners(assignees)?;
         }
-        let unnamed = numbered.iter().filter(|card| card.person.number.is_none());
-        let ending: Vec<String> = unnamed
+        let new_people = assignees.iter().filter(|card| card.person.number.is_none());
+        let old_cards: Vec<String> = new_people
             .filter_map(NumberedPerson::describe_replaced)
             .collect();
-        if ending.is_empty() || self.yes || self.replace {
+        if old_cards.is_empty() || self.yes || self.replace {
             return Ok(());
         }
-        let question = format!("These cards will end: {}. Replace them?", ending.join(", "));
+        let question = format!(
+            "These cards will end: {}. Replace them?",
+            old_cards.join(", ")
+        );
         if output.ask(&question)? {
             return Ok(());
         }
         let what = "people in this list have cards already; no card was made";
         Err(Failure::new(Exit::Interrupted, what)
-            .why_each(ending)
+            .why_each(old_cards)
             .advise(
                 "take them out of the list; or give --yes to replace their cards; \
              give a namesake an unused number in the column `number`",
@@ -194,11 +197,11 @@ impl StaffCards {
     }
 
     /// Shows a person at a terminal who gets which role, and asks.
-    fn confirm_roles(&self, output: Output, numbered: &[NumberedPerson]) -> Outcome<()> {
+    fn confirm_roles(&self, output: Output, assignees: &[NumberedPerson]) -> Outcome<()> {
         if self.yes || !output.can_ask() {
             return Ok(());
         }
-        let rows = numbered
+        let rows = assignees
             .iter()
             .map(|NumberedPerson { person, number, .. }| {
                 let role = role_name(person.role);
@@ -217,15 +220,15 @@ impl StaffCards {
     }
 
     /// Makes the cards and writes their PDF.
-    fn print(&self, election: &Election, numbered: &[NumberedPerson]) -> Outcome<Vec<Card>> {
+    fn write_cards(&self, election: &Election, assignees: &[NumberedPerson]) -> Outcome<Vec<Card>> {
         let card = |NumberedPerson { person, number, .. }: &NumberedPerson| {
             Card::new(*number, person.name.clone(), person.role, &mut SystemRandom)
         };
-        let cards: Vec<Card> = numbered.iter().map(card).collect();
+        let cards: Vec<Card> = assignees.iter().map(card).collect();
         let pages = self
             .pages
             .as_ref()
-            .map(|first| self.second.addresses(first, election));
+            .map(|url| self.second_pages.addresses(url, election));
         let pdf = draw(election, &cards, pages.transpose()?.as_ref(), self.paper)?;
         files::write_private(&self.out, &pdf)?;
         Ok(cards)
@@ -246,7 +249,7 @@ impl StaffCards {
             yes: true,
             patience: self.patience,
             remote: self.remote.clone(),
-            kept: self.kept.clone(),
+            outbox: self.outbox.clone(),
             passphrases: self.passphrases.clone(),
         };
         let quiet = Output {
@@ -286,10 +289,10 @@ async fn card_holders(
     election: &Election,
     registrar: &SignerKey,
 ) -> Outcome<CardHolders> {
-    let empty =
+    let requests =
         notes_of(election, &[], registrar).or_fail(Exit::Usage, "the list cannot be signed")?;
     let mut holders = None;
-    for list in &empty {
+    for list in &requests {
         let desk = desks.ask(None, list).await;
         holders = desk
             .map_err(|error| desk_failure("no card was made", &error))?
@@ -343,11 +346,11 @@ pub(crate) fn draw(
     pages: Option<&CardAddresses>,
     paper: PaperSize,
 ) -> Outcome<Vec<u8>> {
-    let sheets: Vec<pdf::Card> = cards
+    let pdf_cards: Vec<pdf::Card> = cards
         .iter()
-        .map(|card| sheet(election, card, pages))
+        .map(|card| printed_card(election, card, pages))
         .collect();
-    pdf::cards(paper.into(), &sheets).or_fail(Exit::Failed, "cannot draw the cards")
+    pdf::cards(paper.into(), &pdf_cards).or_fail(Exit::Failed, "cannot draw the cards")
 }
 
 /// The address that signs a card's holder in.
@@ -355,7 +358,7 @@ pub(crate) fn sign_in_link(pages: &str, card: &Card) -> String {
     format!("{}/desk#card={}", pages.trim_end_matches('/'), card.code)
 }
 
-fn sheet(election: &Election, card: &Card, pages: Option<&CardAddresses>) -> pdf::Card {
+fn printed_card(election: &Election, card: &Card, pages: Option<&CardAddresses>) -> pdf::Card {
     let code = card.code.to_string();
     let advice = [
         "With this card you sign in at headquarters; no phone is needed. Open the page, scan the code or type it, and choose \
@@ -391,9 +394,9 @@ fn sheet(election: &Election, card: &Card, pages: Option<&CardAddresses>) -> pdf
 }
 
 /// The nodes cannot tell that a card and a key file belong to one person.
-fn warn_of_key_holders(election: &Election, numbered: &[NumberedPerson]) {
+fn warn_of_key_holders(election: &Election, assignees: &[NumberedPerson]) {
     let manifest = election.latest().manifest();
-    for NumberedPerson { person, .. } in numbered {
+    for NumberedPerson { person, .. } in assignees {
         let role = role_name(person.role);
         let mut keys = Role::parse(&role)
             .into_iter()

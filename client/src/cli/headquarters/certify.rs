@@ -94,8 +94,8 @@ async fn fetch_results(
 }
 
 /// Finds the newest totals among the first `leaves` leaves, searching backwards.
-async fn newest_totals(connections: &Connections, leaves: u64) -> Outcome<CertifiedTotals> {
-    let mut end = leaves;
+async fn newest_totals(connections: &Connections, tree_size: u64) -> Outcome<CertifiedTotals> {
+    let mut end = tree_size;
     while end > 0 {
         let from = end.saturating_sub(PAGE_SIZE);
         let (mut next, mut newest) = (from, None);
@@ -177,9 +177,9 @@ async fn show_results(
     }
     session.prompt_output().say(&contests);
     match canvass::fetch(connections, false).await {
-        Ok(canvass) if canvass.has_paper => {
-            session.prompt_output().say(&canvass::two_lines(&canvass))
-        }
+        Ok(canvass) if canvass.has_paper => session
+            .prompt_output()
+            .say(&canvass::summary_text(&canvass)),
         Ok(_) => {}
         // Nodes of earlier releases have no canvass, and their results can still be certified.
         Err(_) => warn("cannot show which precincts agree with paper; `tally canvass` says why"),
@@ -195,15 +195,15 @@ async fn contests_text(
     all_results: &v1::ResultsSnapshot,
 ) -> Outcome<String> {
     let mut texts = Vec::new();
-    for part in session.rules().parts() {
-        let results = match part.contest() {
+    for contest_rules in session.rules().parts() {
+        let results = match contest_rules.contest() {
             Some(contest) => fetch_results(connections, Some(contest.id)).await?,
             None => all_results.clone(),
         };
         if !totals
             .rows
             .iter()
-            .all(|row| matches_results(part, row, &results.statewide))
+            .all(|row| matches_results(contest_rules, row, &results.statewide))
         {
             return Err(no_totals_failure(RESULTS_CHANGED));
         }
@@ -220,13 +220,16 @@ fn no_totals_failure(what: &str) -> Failure {
 }
 
 /// Whether a row of the totals has the result that is shown. Its other numbers include the test line.
-fn matches_results(part: &Rules, row: &TotalsRow, current: &[v1::GroupResult]) -> bool {
-    let group = row.group.as_ref().and_then(|id| part.part_group(id));
+fn matches_results(contest_rules: &Rules, row: &TotalsRow, current: &[v1::GroupResult]) -> bool {
+    let group = row
+        .group
+        .as_ref()
+        .and_then(|id| contest_rules.part_group(id));
     let Some((group, signed_result)) = group.zip(row.sde.as_ref()) else {
         return true;
     };
     let result = match current.iter().find(|it| it.group == group.as_str()) {
-        Some(current) if part.award().is_some() => current.sde_exact.clone(),
+        Some(current) if contest_rules.award().is_some() => current.sde_exact.clone(),
         current => format!("{}/1", current.map_or(0, |it| it.result)),
     };
     signed_result.as_str() == result

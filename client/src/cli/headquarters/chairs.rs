@@ -98,16 +98,16 @@ impl SendChairList {
             }
             let progress =
                 Progress::start(output, "loading the chairs of", chairs.len(), "precincts");
-            let parts = chair_lists(
+            let requests = chair_lists(
                 &election,
                 chairs.clone(),
                 desk_state.time.unwrap_or_default(),
                 &registrar,
             );
-            let parts = parts.or_fail(Exit::Usage, "the list cannot be signed")?;
-            for (done, part) in parts.iter().enumerate() {
-                progress.set(done * chairs.len() / parts.len());
-                let answer = desks.ask(None, part).await;
+            let requests = requests.or_fail(Exit::Usage, "the list cannot be signed")?;
+            for (index, request) in requests.iter().enumerate() {
+                progress.set(index * chairs.len() / requests.len());
+                let answer = desks.ask(None, request).await;
                 answer.map_err(|error| {
                     desk_failure("the list was not loaded, or only in part", &error)
                         .advise("run the command again")

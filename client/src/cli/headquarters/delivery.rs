@@ -17,7 +17,7 @@ use super::desk_failure;
 use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Remote, secrets, trust};
 
 /// The PIN of the program. Its card is in a file, so a secret PIN would protect nothing.
-const PIN: &str = "0000";
+const MAILBOX_PIN: &str = "0000";
 
 /// A signed-in connection to headquarters.
 pub(super) struct Delivery {
@@ -26,7 +26,7 @@ pub(super) struct Delivery {
     session: Session,
     roster: Roster,
     /// The hashes of photographs whose sheets are in a recovered log.
-    reported: BTreeSet<String>,
+    reported_hashes: BTreeSet<String>,
 }
 
 impl Delivery {
@@ -44,7 +44,7 @@ impl Delivery {
             Ok(None) | Err(_) => saved,
         };
         let is_recovered = |version: &receipt::Version| version.manifest().recovered.is_some();
-        let reported = if election.versions().iter().any(is_recovered) {
+        let reported_hashes = if election.versions().iter().any(is_recovered) {
             reported_images(&connections, &election).await
         } else {
             BTreeSet::new()
@@ -54,13 +54,13 @@ impl Delivery {
             desks,
             roster: election.latest().roster().clone(),
             election,
-            reported,
+            reported_hashes,
         })
     }
 
     /// Puts a message into the queue. Returns the number of its photographs.
-    pub(super) async fn enqueue_message(&self, raw: &[u8]) -> Result<usize, NotDone> {
-        let mut parsed = take_apart(raw, &self.roster).await.map_err(|error| {
+    pub(super) async fn enqueue_message(&self, bytes: &[u8]) -> Result<usize, NotDone> {
+        let mut parsed = take_apart(bytes, &self.roster).await.map_err(|error| {
             let why = format!("a message cannot be read now: {error}");
             NotDone::Unavailable(why)
         })?;
@@ -74,7 +74,7 @@ impl Delivery {
             parsed.mail.images.clear();
             parsed.mail.remarks = vec![format!("{why}; open it in the mailbox")];
             if self.try_enqueue(parsed.mail).await?.is_some() {
-                self.send_act(Act::Mail(unreadable(raw).mail)).await?;
+                self.send_act(Act::Mail(unreadable(bytes).mail)).await?;
             }
         }
         for image in &parsed.images {
@@ -102,7 +102,7 @@ impl Delivery {
 
     /// Whether the log has the sheet on this photograph. `image` is the photograph's hash in base64.
     pub(super) fn has_report_of(&self, image: &str) -> bool {
-        self.reported.contains(image)
+        self.reported_hashes.contains(image)
     }
 
     /// Whether the log had the sheets of all photographs in a message before it was recovered.
@@ -128,7 +128,7 @@ async fn sign_in(file: &Path, desks: &Desks, election: &Election) -> Outcome<Ses
     let card = VoucherCode::parse(&first_line(file)?)
         .or_fail(Exit::Refused, "the card's code cannot be read")
         .advise(advice)?;
-    let session = Session::begin(desks, election, &card, PIN, "mailbox").await;
+    let session = Session::begin(desks, election, &card, MAILBOX_PIN, "mailbox").await;
     session.map_err(|error| desk_failure("the program cannot sign in", &error).advise(advice))
 }
 

@@ -27,7 +27,7 @@ pub(crate) struct Dispute {
     #[arg(long = "cell", value_name = "CELL", required = true, value_parser = parse_cell)]
     cells: Vec<ClaimedCell>,
     #[command(flatten)]
-    of: ChosenReport,
+    report: ChosenReport,
     #[command(flatten)]
     why: ReasonFlag,
 }
@@ -62,7 +62,7 @@ impl Act for Dispute {
         if let Some(claim) = self.cells.iter().find(|claim| !rules.has(&claim.cell)) {
             return Err(unknown_cell(rules, &claim.cell));
         }
-        let (of, current) = self.of.find(session, &self.unit).await?;
+        let (of, current) = self.report.find(session, &self.unit).await?;
         if let Some(current) = &current {
             check_claims(current, &self.cells)?;
         }
@@ -80,8 +80,8 @@ impl Act for Dispute {
 
 impl Act for AnswerDispute {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        let found = self.dispute.find(session).await?;
-        match &found.leaf {
+        let entry = self.dispute.find(session).await?;
+        match &entry.leaf {
             Some(leaf @ Leaf::Dispute(_)) => {
                 let lines = session.leaf_lines(leaf);
                 session.prompt_output().say(&lines.join("\n"));
@@ -97,7 +97,7 @@ impl Act for AnswerDispute {
         }
         Ok(Leaf::Answer(receipt::leaf::Answer {
             header: session.header(),
-            to: found.hash,
+            to: entry.hash,
             upheld: self.upheld,
             reason: self.why.reason,
         }))
@@ -143,7 +143,7 @@ fn check_claims(current: &CurrentReport, cells: &[ClaimedCell]) -> Outcome<()> {
 
 /// Parses `biden final 12` or `attendees 90`.
 fn parse_cell(text: &str) -> Result<ClaimedCell, String> {
-    let bad_shape = || {
+    let syntax_error = || {
         format!(
             "`{text}` is not a cell: write a group, a column and a number, such as `biden final 12`, or `attendees 90`"
         )
@@ -152,15 +152,15 @@ fn parse_cell(text: &str) -> Result<ClaimedCell, String> {
     let (group, column, claimed) = match words.as_slice() {
         [column, number] => (None, column, number),
         [group, column, number] => {
-            let group = GroupId::parse(group).map_err(|_| bad_shape())?;
+            let group = GroupId::parse(group).map_err(|_| syntax_error())?;
             (Some(group), column, number)
         }
-        [] | [_] | [_, _, _, _, ..] => return Err(bad_shape()),
+        [] | [_] | [_, _, _, _, ..] => return Err(syntax_error()),
     };
-    let column = ColumnId::parse(column).ok_or_else(bad_shape)?;
+    let column = ColumnId::parse(column).ok_or_else(syntax_error)?;
     Ok(ClaimedCell {
         cell: Cell { column, group },
-        claimed: parse_number(claimed).ok_or_else(bad_shape)?,
+        claimed: parse_number(claimed).ok_or_else(syntax_error)?,
     })
 }
 

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use desk_client::Desks;
 use dialoguer::Input;
-use headquarters::{DeskRequest, Forget as Says, parse_signed_text, signed_text};
+use headquarters::{DeskRequest, Forget as ForgetRequest, parse_signed_text, signed_text};
 use note::b64;
 use receipt::Election;
 
@@ -54,7 +54,7 @@ pub(crate) struct Forget {
 }
 
 /// Other places with copies of the data. `tally backup` saves only the public log, which has none of it.
-const COPIES: [&str; 4] = [
+const COPY_LOCATIONS: [&str; 4] = [
     "copies of a node's data directory (`data_dir` in node.toml), and of `images/` in it",
     "disk snapshots and machine backups of the nodes",
     "the mailbox that photographs were sent to",
@@ -81,23 +81,25 @@ impl Forget {
         }
         let (text, signatures) = match note {
             Some(file) => {
-                let (_, text, signatures) = read_half_signed::<Says>(&file, &session.election)?;
+                let (_, text, signatures) =
+                    read_half_signed::<ForgetRequest>(&file, &session.election)?;
                 (text, signatures)
             }
             None => (request_text(deletion_count?, &session.election), Vec::new()),
         };
         refuse_early(&session, &desks, signatures.len()).await?;
         offer_to_save(&session, &desks, save_photographs).await?;
-        let time = parse_signed_text::<Says>(&text).map_or(0, |request| request.time);
-        warn(if time > 1 {
+        let ordinal = parse_signed_text::<ForgetRequest>(&text).map_or(0, |request| request.time);
+        warn(if ordinal > 1 {
             "the data was deleted before; this deletes what came since, and ends the cards made since. \
              --check shows the last deletion instead"
         } else {
             "all cards of headquarters end, also those of publishers: afterwards only key files and new cards sign"
         });
         let question = "Permanently delete headquarters' personal data?";
-        let next = |note: &str| format!("tally headquarters forget --note {note} --key FILE");
-        let Some(note) = sign_or_save(&session, question, &text, signatures, next)? else {
+        let next_command =
+            |note: &str| format!("tally headquarters forget --note {note} --key FILE");
+        let Some(note) = sign_or_save(&session, question, &text, signatures, next_command)? else {
             return Ok(Exit::Done);
         };
         let request = DeskRequest::Forget {
@@ -105,7 +107,7 @@ impl Forget {
         };
         let answer = desks.ask(None, &request).await;
         answer.map_err(|error| desk_failure("nothing was deleted", &error))?;
-        print_status(output, &desks, &session.election, time, wait).await
+        print_status(output, &desks, &session.election, ordinal, wait).await
     }
 }
 
@@ -123,8 +125,8 @@ async fn refuse_early(
         Some(why) => return Err(refusal.why(why)),
         None => {}
     }
-    let is_sent = !options.dry_run && options.sign_only.is_none();
-    if is_sent && earlier_signers.saturating_add(session.keys.len()) < 2 {
+    let will_send = !options.dry_run && options.sign_only.is_none();
+    if will_send && earlier_signers.saturating_add(session.keys.len()) < 2 {
         let advice = "give --key twice, or use --sign-only FILE here and --note FILE there";
         return Err(refusal.why("two registrars must sign this").advise(advice));
     }
@@ -156,34 +158,34 @@ async fn offer_to_save(
             return Ok(());
         }
     };
-    let saved = counted(
+    let count_text = counted(
         photographs::save(session, desks, &folder).await?,
         "photograph",
     );
     let folder = folder.display();
     session.prompt_output().say(&format!(
-        "saved {saved} in `{folder}`, which only you can open; they may show names"
+        "saved {count_text} in `{folder}`, which only you can open; they may show names"
     ));
     Ok(())
 }
 
 /// The places that may still have the data, with the machines that are no longer nodes.
-fn copies(election: &Election) -> Vec<String> {
-    let current = &election.latest().manifest().nodes;
-    let earlier = election
+fn copy_locations(election: &Election) -> Vec<String> {
+    let nodes = &election.latest().manifest().nodes;
+    let old_versions = election
         .versions()
         .iter()
         .take_while(|it| it.hash() != election.latest().hash());
-    let replaced = earlier
+    let replaced = old_versions
         .flat_map(|it| &it.manifest().nodes)
-        .filter(|it| !current.contains(it));
+        .filter(|it| !nodes.contains(it));
     let replaced: BTreeSet<String> = replaced.map(|node| node.id.to_string()).collect();
-    let disk =
+    let describe_disk =
         |id| format!("the disk of the replaced machine {id}, which deletes nothing by itself");
-    COPIES
+    COPY_LOCATIONS
         .map(str::to_owned)
         .into_iter()
-        .chain(replaced.iter().map(disk))
+        .chain(replaced.iter().map(describe_disk))
         .collect()
 }
 
@@ -205,7 +207,7 @@ async fn print_status(
     let facts = Facts::default()
         .with("deleted", deleted)
         .with("missing", missing)
-        .with("copies", copies(election));
+        .with("copies", copy_locations(election));
     output.facts("tally.headquarters-forgotten/v1", headline, &facts)
 }
 
@@ -216,8 +218,8 @@ async fn count_deletions(desks: &Desks) -> Outcome<u64> {
         let advice = "if `desks.networks` limits headquarters to named networks, run the command in one of them";
         return Err(Failure::new(Exit::NoAnswer, "no node answers").advise(advice));
     }
-    let times = states.iter().filter_map(|desk| desk.forgotten.as_ref());
-    Ok(times
+    let deletions = states.iter().filter_map(|desk| desk.forgotten.as_ref());
+    Ok(deletions
         .map(|deletion| deletion.times)
         .max()
         .unwrap_or_default())
@@ -225,7 +227,7 @@ async fn count_deletions(desks: &Desks) -> Outcome<u64> {
 
 /// The text to sign, with the next number that the nodes expect.
 fn request_text(count: u64, election: &Election) -> String {
-    signed_text(&Says {
+    signed_text(&ForgetRequest {
         election: election.id().to_string(),
         genesis: b64::encode_hash(election.genesis()),
         time: count.saturating_add(1),

@@ -88,8 +88,8 @@ impl PlanHotline {
 }
 
 /// A time in hours and minutes, rounded up.
-fn duration_text(time: Duration) -> String {
-    let minutes = time.as_secs().div_ceil(60);
+fn duration_text(duration: Duration) -> String {
+    let minutes = duration.as_secs().div_ceil(60);
     match (minutes / 60, minutes % 60) {
         (0, minutes) => format!("{minutes} min"),
         (hours, minutes) => format!("{hours} h {minutes} min"),
@@ -106,10 +106,11 @@ fn parse_minutes(text: &str) -> Result<Duration, String> {
         .ok()
         .filter(|minutes| *minutes <= MAX_MINUTES);
     let extra_seconds = seconds.parse::<u64>().ok().filter(|seconds| *seconds < 60);
-    let time = whole_minutes.zip(extra_seconds).map(|(minutes, seconds)| {
+    let duration = whole_minutes.zip(extra_seconds).map(|(minutes, seconds)| {
         Duration::from_mins(minutes).saturating_add(Duration::from_secs(seconds))
     });
-    time.filter(|time| !time.is_zero())
+    duration
+        .filter(|duration| !duration.is_zero())
         .ok_or_else(|| "a time is minutes, or minutes and seconds: 8 or 7:30".to_owned())
 }
 

@@ -102,13 +102,13 @@ fn read_half_signed<S: Signable>(
 }
 
 /// Asks `question`, then signs the request. Returns nothing if the request is not sent now: in a dry run, or if the
-/// note is saved for a second person, who runs the command `next` with that file.
+/// note is saved for a second person, who runs the command `next_command` with that file.
 fn sign_or_save(
     session: &SigningSession,
     question: &str,
     text: &str,
     earlier: Vec<SignatureLine>,
-    next: impl FnOnce(&str) -> String,
+    next_command: impl FnOnce(&str) -> String,
 ) -> Outcome<Option<SignedNote>> {
     session.confirm(question)?;
     if session.options.dry_run {
@@ -125,9 +125,9 @@ fn sign_or_save(
         return Ok(Some(note));
     };
     files::write_new(file, note.bytes())?;
-    let next = next(&shell::path(file));
+    let next_command = next_command(&shell::path(file));
     session
         .output
-        .say(&format!("signed; the other person runs `{next}`"));
+        .say(&format!("signed; the other person runs `{next_command}`"));
     Ok(None)
 }

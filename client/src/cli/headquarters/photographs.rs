@@ -34,7 +34,7 @@ pub(super) async fn save(session: &SigningSession, desks: &Desks, folder: &Path)
     let _progress = Progress::start(session.output, "saving", photographs.len(), "photographs");
     let mut rows = vec![["precinct", "file", "sha256", "came", "read by cards"].map(str::to_owned)];
     for photograph in &photographs {
-        let hash = b64::decode_hash(&photograph.hash).ok_or_else(wrong_answer)?;
+        let hash = b64::decode_hash(&photograph.hash).ok_or_else(wrong_photograph)?;
         let dir = subfolder_name(photograph);
         let file = if let Some(file) = saved_file(folder, &dir, &hash) {
             file
@@ -79,28 +79,32 @@ const FILE_TYPES: [(&str, usize, &[u8]); 6] = [
 ];
 
 fn file_path(dir: &str, hash: &Hash, extension: &str) -> PathBuf {
-    let short: String = hash.to_hex().chars().take(16).collect();
-    Path::new(dir).join(format!("{short}.{extension}"))
+    let prefix: String = hash.to_hex().chars().take(16).collect();
+    Path::new(dir).join(format!("{prefix}.{extension}"))
 }
 
 /// The file that an earlier run has saved whole.
 fn saved_file(folder: &Path, dir: &str, hash: &Hash) -> Option<PathBuf> {
-    let mut names = FILE_TYPES
+    let mut paths = FILE_TYPES
         .iter()
         .map(|(extension, ..)| file_path(dir, hash, extension));
-    names.find(|file| std::fs::read(folder.join(file)).is_ok_and(|bytes| sha256(&bytes) == *hash))
+    paths.find(|file| std::fs::read(folder.join(file)).is_ok_and(|bytes| sha256(&bytes) == *hash))
 }
 
 fn write(folder: &Path, dir: &str, hash: &Hash, bytes: &[u8]) -> Outcome<PathBuf> {
     if sha256(bytes) != *hash {
-        return Err(wrong_answer());
+        return Err(wrong_photograph());
     }
     let has_magic =
         |offset: usize, magic: &[u8]| bytes.get(offset..).is_some_and(|it| it.starts_with(magic));
-    let found = FILE_TYPES
+    let file_type = FILE_TYPES
         .iter()
         .find(|(_, offset, magic)| has_magic(*offset, magic));
-    let file = file_path(dir, hash, found.map_or("bin", |(extension, ..)| extension));
+    let file = file_path(
+        dir,
+        hash,
+        file_type.map_or("bin", |(extension, ..)| extension),
+    );
     files::make_folder(&folder.join(dir))?;
     let path = folder.join(&file);
     // The nodes delete their copies next, so this one must be on the disk.
@@ -137,7 +141,7 @@ fn write_list(path: &Path, rows: &[[String; 5]]) -> Outcome<()> {
     write().or_unwritable(path)
 }
 
-fn wrong_answer() -> Failure {
+fn wrong_photograph() -> Failure {
     Failure::new(
         Exit::Invalid,
         "a node sent another photograph than it listed; nothing was deleted",

@@ -132,8 +132,8 @@ pub(super) fn county(session: &SigningSession, name: &str) -> Outcome<CountyId> 
 /// As [`county`], for a command that signs nothing.
 pub(crate) fn county_in(roster: &Roster, name: &str) -> Outcome<CountyId> {
     find_county(roster, name).ok_or_else(|| {
-        let known: Vec<String> = roster.counties().map(county_label).collect();
-        Failure::unknown("county", &name.to_owned(), known.iter())
+        let labels: Vec<String> = roster.counties().map(county_label).collect();
+        Failure::unknown("county", &name.to_owned(), labels.iter())
     })
 }
 

@@ -37,7 +37,7 @@ pub(crate) struct Recanvass {
     #[arg(long, value_name = "ENTRY", value_parser = leaf_name, conflicts_with = "sheet")]
     from: Option<LeafName>,
     #[command(flatten)]
-    again: RecountFlags,
+    flags: RecountFlags,
 }
 
 /// Record the result of a recount of a unit's preference cards; two reviewers sign.
@@ -53,7 +53,7 @@ pub(crate) struct Recount {
     /// The whole sheet as TOML or JSON; `-` reads standard input.
     sheet: PathBuf,
     #[command(flatten)]
-    again: RecountFlags,
+    flags: RecountFlags,
 }
 
 /// The flags of both commands.
@@ -75,7 +75,7 @@ impl Act for Recanvass {
             Some(entry) => read_entry(session, entry).await?,
             None => read_sheet(session, &self.sheet.unwrap_or_default()).await?,
         };
-        let recount = self.again.record(session, unit, worksheet).await?;
+        let recount = self.flags.to_recount(session, unit, worksheet).await?;
         Ok(Leaf::Recanvass(Box::new(recount)))
     }
 }
@@ -83,7 +83,7 @@ impl Act for Recanvass {
 impl Act for Recount {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let (unit, worksheet) = read_sheet(session, &self.sheet).await?;
-        let recount = self.again.record(session, unit, worksheet).await?;
+        let recount = self.flags.to_recount(session, unit, worksheet).await?;
         Ok(Leaf::Recount(Box::new(recount)))
     }
 }
@@ -130,7 +130,7 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
 }
 
 impl RecountFlags {
-    async fn record(
+    async fn to_recount(
         self,
         session: &SigningSession,
         unit: Unit,

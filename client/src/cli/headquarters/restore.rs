@@ -76,14 +76,14 @@ impl RestoreData {
         })?;
         output.result("tally.headquarters-restored/v1", &counts, || {
             let (lists, known) = (counts.lists, counts.known);
-            let waiting = counts.photographs;
+            let queued = counts.photographs;
             let reminder = if lists > 0 {
                 "\nCards that a supervisor had disabled are in these lists too: disable them again."
             } else {
                 ""
             };
             format!(
-                "{lists} lists of cards work again; {waiting} photographs are in headquarters' queue, {known} were already there{reminder}"
+                "{lists} lists of cards work again; {queued} photographs are in headquarters' queue, {known} were already there{reminder}"
             )
         })
     }
@@ -94,12 +94,12 @@ pub(super) fn save_lists(lists: &[DeskRequest], file: &Path) -> Outcome<()> {
     let lines = lists.iter().map(serde_json::to_string);
     let lines: Result<Vec<String>, _> = lines.collect();
     let text = lines.or_unwritable(file)?.join("\n") + "\n";
-    let opened = std::fs::OpenOptions::new()
+    let open_result = std::fs::OpenOptions::new()
         .create(true)
         .append(true)
         .mode(0o600)
         .open(file);
-    let written = opened.and_then(|mut list_file| {
+    let written = open_result.and_then(|mut list_file| {
         list_file.write_all(text.as_bytes())?;
         list_file.sync_all()
     });
@@ -108,7 +108,7 @@ pub(super) fn save_lists(lists: &[DeskRequest], file: &Path) -> Outcome<()> {
 
 /// Sends saved lists again. Returns how many the nodes accepted.
 async fn resend_lists(desks: &Desks, list_files: &[PathBuf]) -> Outcome<usize> {
-    let mut accepted = 0_usize;
+    let mut count = 0_usize;
     for file in list_files {
         for line in files::read_text(file)?.lines() {
             let list: Option<DeskRequest> = serde_json::from_str(line).ok();
@@ -119,7 +119,7 @@ async fn resend_lists(desks: &Desks, list_files: &[PathBuf]) -> Outcome<usize> {
                     .advise("give the `.lists` file that `tally headquarters cards` wrote")
             })?;
             match desks.ask(None, &list).await {
-                Ok(_) => accepted = accepted.saturating_add(1),
+                Ok(_) => count = count.saturating_add(1),
                 // The nodes have a newer list, for example because the command ran before.
                 Err(error @ NotDone::Refused { .. }) => {
                     warn(&format!("a list was skipped: {error}"));
@@ -128,7 +128,7 @@ async fn resend_lists(desks: &Desks, list_files: &[PathBuf]) -> Outcome<usize> {
             }
         }
     }
-    Ok(accepted)
+    Ok(count)
 }
 
 /// Puts every new photograph of a folder into the queue.
@@ -146,10 +146,10 @@ async fn restore_photographs(
         let Some(hash) = Hash::from_hex(&name) else {
             continue;
         };
-        let failed =
+        let failure =
             |error: NotDone| desk_failure("headquarters did not accept a photograph", &error);
         let is_known = delivery.has_report_of(&b64::encode_hash(&hash))
-            || delivery.desks.has_image(&hash).await.map_err(failed)?;
+            || delivery.desks.has_image(&hash).await.map_err(failure)?;
         if is_known {
             counts.known = counts.known.saturating_add(1);
             continue;
@@ -162,7 +162,7 @@ async fn restore_photographs(
         delivery
             .enqueue_photograph(restored_mail(&name, &bytes), &bytes)
             .await
-            .map_err(failed)?;
+            .map_err(failure)?;
         counts.photographs = counts.photographs.saturating_add(1);
     }
     Ok(())

@@ -51,7 +51,7 @@ pub(crate) struct Review {
     #[arg(long, value_name = "CODE", num_args = 1.., value_delimiter = ',', value_parser = parse_code, conflicts_with = "accept")]
     about: Vec<FindingName>,
     #[command(flatten)]
-    of: ChosenReport,
+    report: ChosenReport,
     #[command(flatten)]
     why: ReasonFlag,
 }
@@ -59,14 +59,14 @@ pub(crate) struct Review {
 impl Act for Review {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         session.check_unit(&self.unit);
-        let (of, current) = self.of.find(session, &self.unit).await?;
+        let (of, current) = self.report.find(session, &self.unit).await?;
         let mut findings = self.accept;
         let decision = if !findings.is_empty() {
             Decision::Accept
         } else if let Some(name) = &self.take {
-            let found = name.find(session).await?;
-            check_take(session, &self.unit, &found, current.as_ref())?;
-            Decision::Take(found.hash)
+            let entry = name.find(session).await?;
+            check_take(session, &self.unit, &entry, current.as_ref())?;
+            Decision::Take(entry.hash)
         } else if self.ask {
             Decision::Ask
         } else {
@@ -93,10 +93,10 @@ impl Act for Review {
 fn check_take(
     session: &SigningSession,
     unit: &UnitId,
-    found: &FoundLeaf,
+    entry: &FoundLeaf,
     current: Option<&CurrentReport>,
 ) -> Outcome<()> {
-    let Some(leaf) = &found.leaf else {
+    let Some(leaf) = &entry.leaf else {
         warn("the leaf could not be checked, because neither a node nor a receipt was given");
         return Ok(());
     };
@@ -115,11 +115,11 @@ fn check_take(
     let figures =
         figures.ok_or_else(|| no_figures(format!("that leaf is of kind {}", leaf.kind())))?;
     let rules = session.rules();
-    let known = session.election.latest().roster().unit(unit);
-    if let Some(known) = known {
+    let listed_unit = session.election.latest().roster().unit(unit);
+    if let Some(listed_unit) = listed_unit {
         session.prompt_output().say(&format!(
             "New figures: {}",
-            crate::cli::shared::describe::summary(rules, known, &figures)
+            crate::cli::shared::describe::summary(rules, listed_unit, &figures)
         ));
     }
     if let Some(current) = current {
@@ -138,14 +138,14 @@ fn warn_if_not_open(current: &CurrentReport, findings: &[FindingName]) {
         .iter()
         .map(|finding| finding.code.as_str())
         .collect();
-    let open = match codes.as_slice() {
+    let open_codes = match codes.as_slice() {
         [] => "nothing".to_owned(),
         codes => codes.join(", "),
     };
     for code in findings {
         if !codes.contains(&code.as_str()) {
             warn(&format!(
-                "`{}` is not open for this precinct; open: {open}",
+                "`{}` is not open for this precinct; open: {open_codes}",
                 code.as_str()
             ));
         }
@@ -159,11 +159,9 @@ fn parse_code(text: &str) -> Result<FindingName, String> {
     if FindingCode::parse(text).is_some() {
         return Ok(name);
     }
-    let is_same = |known: &FindingCode| known.as_str().eq_ignore_ascii_case(text);
+    let is_same = |code: &FindingCode| code.as_str().eq_ignore_ascii_case(text);
     match FindingCode::ALL.into_iter().find(is_same) {
-        Some(known) => Err(format!(
-            "there is no code `{text}`; did you mean `{known}`?"
-        )),
+        Some(code) => Err(format!("there is no code `{text}`; did you mean `{code}`?")),
         None => Err(format!(
             "there is no code `{text}`; `tally results --units` shows the codes of each unit"
         )),

@@ -72,12 +72,12 @@ async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<
     let leaves = holder::fetch_leaves(session.output, session.connections.as_ref()).await;
     let roles = [Role::Operator, Role::Reviewer, Role::Publisher];
     let keys = roles.map(|role| holder::holders(&session.election, &leaves, &Place::Role(role)));
-    let is_own = |key: &KeyReference| is_named_after(&key.name, &session.election, number);
-    let mut keys: Vec<KeyReference> = keys.into_iter().flatten().filter(is_own).collect();
+    let is_of_card = |key: &KeyReference| is_named_after(&key.name, &session.election, number);
+    let mut keys: Vec<KeyReference> = keys.into_iter().flatten().filter(is_of_card).collect();
     keys.sort_by_key(|key| {
-        let enrols =
+        let is_enrolment =
             |leaf: &Leaf| matches!(leaf, Leaf::Enrol(it) if KeyReference::from(&it.key) == *key);
-        leaves.iter().position(enrols)
+        leaves.iter().position(is_enrolment)
     });
     let mut keys = keys.into_iter();
     let number = number.0;
@@ -87,14 +87,14 @@ async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<
             .advise("check the number on the card; the key may be revoked already")
     })?;
     if keys.next().is_none() {
-        let is_revoked = |leaf: &Leaf| matches!(leaf, Leaf::Revoke(it) if is_own(&it.key));
-        let earlier = if leaves.iter().any(is_revoked) {
+        let is_revoked = |leaf: &Leaf| matches!(leaf, Leaf::Revoke(it) if is_of_card(&it.key));
+        let remark = if leaves.iter().any(is_revoked) {
             "; an earlier card of this number is revoked already"
         } else {
             ""
         };
         warn(&format!(
-            "this is the newest card with the number {number}, so its holder needs a new one{earlier}"
+            "this is the newest card with the number {number}, so its holder needs a new one{remark}"
         ));
     }
     Ok(oldest)

@@ -217,15 +217,15 @@ impl AddUnit {
         })?;
         let version = session.election.latest();
         let (roster, rules) = (version.roster(), version.rules());
-        let unknown = match &unit.kind {
+        let unknown_pool = match &unit.kind {
             Kind::Satellite { pool } if rules.pool(pool).is_none() => {
                 Some(format!("there is no pool `{pool}`"))
             }
             Kind::Precinct { .. } | Kind::Satellite { .. } => None,
         };
-        let known = roster.unit(&unit.id);
-        let known = known.map(|unit| format!("`{}` is already on the roster", unit.id));
-        if let Some(problem) = known.or(unknown) {
+        let duplicate = roster.unit(&unit.id);
+        let duplicate = duplicate.map(|unit| format!("`{}` is already on the roster", unit.id));
+        if let Some(problem) = duplicate.or(unknown_pool) {
             return Err(Failure::new(Exit::Usage, problem)
                 .advise("`tally election show --units` lists counties, pools and units"));
         }

@@ -75,8 +75,8 @@ impl Scan {
                     read_half_signed::<ScanRelease>(file, &session.election)?;
                 if release.copy != copy {
                     let what = "the signed note names another copy";
-                    let now = "give the same file in --copy as the other person";
-                    return Err(Failure::new(Exit::Usage, what).advise(now));
+                    let advice = "give the same file in --copy as the other person";
+                    return Err(Failure::new(Exit::Usage, what).advise(advice));
                 }
                 session
                     .output
@@ -101,8 +101,8 @@ impl Scan {
         } else {
             "Are all names and signatures covered in that file?"
         };
-        let next = |note: &str| format!("tally scan --note {note} --copy FILE --key FILE");
-        match sign_or_save(&session, question, &text, signatures, next)? {
+        let next_command = |note: &str| format!("tally scan --note {note} --copy FILE --key FILE");
+        match sign_or_save(&session, question, &text, signatures, next_command)? {
             Some(note) => send(output, &desks, &note, picture.as_deref()).await,
             None => Ok(Exit::Done),
         }
@@ -117,11 +117,11 @@ fn refuse_original(
     text: &str,
 ) -> Outcome<()> {
     let hash = b64::encode_hash(&sha256(&files::read(copy)?));
-    let is_file =
+    let is_same_file =
         parse_signed_text::<ScanRelease>(text).is_some_and(|release| release.original == hash);
     let original = original_name.and_then(|original_name| std::fs::read(original_name).ok());
     let original = original.and_then(|bytes| photo::upright(&bytes).ok());
-    if is_file || original.is_some_and(|original| photo::look_alike(&original, picture)) {
+    if is_same_file || original.is_some_and(|original| photo::look_alike(&original, picture)) {
         let what = format!(
             "nothing is covered in `{}`: it shows the original photograph",
             copy.display()

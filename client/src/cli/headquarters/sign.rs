@@ -11,7 +11,7 @@ use receipt::Leaf;
 use receipt::leaf::Amendment;
 
 use super::certify;
-use crate::cli::shared::settle::{Acts, PendingAct};
+use crate::cli::shared::confirm_and_send::{Acts, PendingAct};
 use crate::cli::shared::{
     Exit, Failure, Outcome, Output, SendOptions, Signers, SigningSession, current_report, effect,
     files, warn,
@@ -109,10 +109,10 @@ fn read_acts(file: &Path) -> Outcome<Acts> {
     let named = acts.collect::<Outcome<Vec<PendingAct>>>()?;
     // The signer is shown only the scopes of the others, so nothing else in them may differ.
     let kind_and_reason = |leaf: &Leaf| Some((leaf.kind(), effect::gate(leaf)?.reason.clone()));
-    let is_alike = |act: &PendingAct| {
+    let is_like_first = |act: &PendingAct| {
         kind_and_reason(&act.leaf).is_some_and(|it| Some(it) == kind_and_reason(&first.leaf))
     };
-    if !named.iter().all(is_alike) {
+    if !named.iter().all(is_like_first) {
         return Err(not_a_note().why("it has several notes of different acts"));
     }
     Ok(Acts { first, named })
@@ -135,8 +135,8 @@ fn split_notes(bytes: &[u8]) -> Vec<Vec<u8>> {
 
 async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
     let (election, leaf) = (&session.election, &acts.first.leaf);
-    let is_ours = |act: &PendingAct| act.leaf.is_of(election.id(), election.genesis());
-    if !acts.all().all(is_ours) {
+    let is_of_election = |act: &PendingAct| act.leaf.is_of(election.id(), election.genesis());
+    if !acts.all().all(is_of_election) {
         return Err(
             Failure::new(Exit::Usage, "this note belongs to another election")
                 .advise("check the bundle or the fingerprint; a rehearsal's note is valid only in the rehearsal"),
@@ -168,5 +168,7 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
         ..GetEffectRequest::default()
     };
     let effect = session.effect_to_sign(leaf, request).await?;
-    session.settle(question, acts, effect.as_ref()).await
+    session
+        .confirm_and_send(question, acts, effect.as_ref())
+        .await
 }

@@ -21,7 +21,7 @@ pub(crate) struct Void {
     /// The precinct or satellite.
     unit: UnitId,
     #[command(flatten)]
-    of: ChosenReport,
+    report: ChosenReport,
     #[command(flatten)]
     why: ReasonFlag,
 }
@@ -29,7 +29,7 @@ pub(crate) struct Void {
 impl Act for Void {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         session.check_unit(&self.unit);
-        let (of, current) = self.of.find(session, &self.unit).await?;
+        let (of, current) = self.report.find(session, &self.unit).await?;
         let others = current.iter().flat_map(|report| &report.other_records);
         for entry in others.filter(|record| record.standing == "attests") {
             warn(&format!(

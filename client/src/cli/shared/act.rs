@@ -6,7 +6,7 @@ use proto::v1::{ActEffect, GetEffectRequest};
 use receipt::Leaf;
 use receipt::leaf::{Gate, Scope};
 
-use super::settle::{Acts, PendingAct};
+use super::confirm_and_send::{Acts, PendingAct};
 use super::{Outcome, Output, Signers, SigningSession, effect, warnings};
 use crate::cli::on_network;
 
@@ -79,7 +79,9 @@ impl<A: Act> SignedAct<A> {
                 answer = session.effect_to_sign(&leaf, request(true)).await?;
             }
             let acts = pending_acts(&session, leaf, answer.as_ref(), with_named);
-            session.settle(A::QUESTION, &acts, answer.as_ref()).await
+            session
+                .confirm_and_send(A::QUESTION, &acts, answer.as_ref())
+                .await
         })
     }
 }
@@ -110,7 +112,7 @@ fn pending_acts(
         Some(answer) => answer.acts.iter().skip(1).map(|it| &it.scope).collect(),
         None => Vec::new(),
     };
-    let seen_leaf = answer.and_then(|it| Hash::from_hex(&it.acts.first()?.leaf));
+    let base_leaf = answer.and_then(|it| Hash::from_hex(&it.acts.first()?.leaf));
     // Nothing overtakes the other acts, so they keep a random id.
     let is_decision = effect::gate(&leaf).is_some()
         || matches!(
@@ -124,8 +126,8 @@ fn pending_acts(
                 | Leaf::Amend(_)
                 | Leaf::Close(_)
         );
-    let pending = |leaf: Leaf| match seen_leaf.filter(|_| is_decision) {
-        Some(seen_leaf) => PendingAct::from(leaf.naming(&LeafHash::from_hash(seen_leaf))),
+    let pending = |leaf: Leaf| match base_leaf.filter(|_| is_decision) {
+        Some(base_leaf) => PendingAct::from(leaf.naming(&LeafHash::from_hash(base_leaf))),
         None => leaf.into(),
     };
     let named = scopes.into_iter().filter(|_| with_named);

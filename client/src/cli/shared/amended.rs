@@ -26,14 +26,14 @@ pub(crate) fn update_bundle(session: &SigningSession, result: &SendResult) -> St
     let folder = session.options.remote.trust.bundle.as_ref();
     // The bundle of an archive must not be ahead of its log.
     let folder = folder.filter(|folder| !folder.join("..").join(CHECKPOINT).exists());
-    let copied_to = folder.and_then(|folder| {
+    let updated_folder = folder.and_then(|folder| {
         let outbox = session.outbox.disk().path();
         let receipt = std::fs::read(outbox.join(format!("{}.receipt", result.entry))).ok()?;
         let name = bundle::amendment_name(Bundle::amendment_in(&receipt)?.index());
         std::fs::write(folder.join(name), receipt).ok()?;
         Some(folder.display())
     });
-    match copied_to {
+    match updated_folder {
         Some(folder) => {
             format!("The bundle in `{folder}` has the change.\nOn other machines, {FETCH_ADVICE}")
         }
@@ -86,12 +86,12 @@ pub(crate) async fn fetch_leaves(connections: &Connections) -> Option<Vec<Leaf>>
 /// Opens the bundle of `--bundle`. If nodes were given and have more amendments, it uses their bundle.
 pub(crate) fn open(remote: &Remote) -> Outcome<Arc<Election>> {
     let saved = trust::open_folder(&remote.trust)?.election;
-    let fetched = on_network(async {
+    let answer = on_network(async {
         let connections = remote.network.connect()?;
         let request = bundle::fetch(&connections, Fingerprint::of(*saved.genesis()));
         Ok(tokio::time::timeout(FETCH_TIMEOUT, request).await)
     });
-    match fetched {
+    match answer {
         Ok(Ok(Ok((_, newer)))) if newer.edits().len() > saved.edits().len() => {
             warn(
                 "the saved bundle lacks changes of names or candidates, so that of the nodes is used; `tally election bundle DIR` updates it",

@@ -118,9 +118,10 @@ pub(crate) fn warn_if_short(fingerprint: Option<Fingerprint>, output: Output) {
 
 /// A folder of this program among the user's data.
 pub(crate) fn data_folder(name: &str) -> Option<PathBuf> {
-    let variable = |name| std::env::var_os(name).map(PathBuf::from);
-    let data = variable("XDG_DATA_HOME").or_else(|| Some(variable("HOME")?.join(".local/share")));
-    Some(data?.join("tally").join(name))
+    let env_path = |name| std::env::var_os(name).map(PathBuf::from);
+    let data_home =
+        env_path("XDG_DATA_HOME").or_else(|| Some(env_path("HOME")?.join(".local/share")));
+    Some(data_home?.join("tally").join(name))
 }
 
 /// The outbox folder.

@@ -25,8 +25,8 @@ pub(crate) struct SecondPages {
 impl SecondPages {
     /// Both addresses. It warns if they are not fit for a live election.
     pub(crate) fn addresses(&self, first: &str, election: &Election) -> Outcome<CardAddresses> {
-        let trimmed = |address: &str| address.trim_end_matches('/').to_owned();
-        let (first, second) = (trimmed(first), self.second_pages.as_deref().map(trimmed));
+        let trim = |address: &str| address.trim_end_matches('/').to_owned();
+        let (first, second) = (trim(first), self.second_pages.as_deref().map(trim));
         if second
             .as_ref()
             .is_some_and(|it| it.eq_ignore_ascii_case(&first))

@@ -10,9 +10,9 @@ use super::output::counted;
 
 /// Each candidate's name and id, in the order of the paper.
 pub(crate) fn candidates(rules: &Rules) -> Vec<String> {
-    let ids = rules.parts().flat_map(|part| {
-        let groups = part.groups().iter();
-        groups.map(|group| part.whole_group(&group.id))
+    let ids = rules.parts().flat_map(|contest_rules| {
+        let groups = contest_rules.groups().iter();
+        groups.map(|group| contest_rules.whole_group(&group.id))
     });
     ids.filter_map(|id| rules.group(&id))
         .map(|group| format!("{} ({})", group.name, group.id))
@@ -22,39 +22,43 @@ pub(crate) fn candidates(rules: &Rules) -> Vec<String> {
 /// How each contest is won and where, in one line each. Empty for one contest in which the most votes win.
 pub(crate) fn winning_rules(rules: &Rules, roster: &Roster) -> Vec<String> {
     const MAX_NAMES: usize = 8;
-    let parts = rules.parts().filter(|part| {
-        rules.has_contests() || part.method() != Method::default() || part.delegation().is_some()
+    let contests = rules.parts().filter(|contest_rules| {
+        rules.has_contests()
+            || contest_rules.method() != Method::default()
+            || contest_rules.delegation().is_some()
     });
-    let lines = parts.map(|part| {
-        let name = part.contest().map_or_else(|| rules.title(), |it| &it.name);
-        let method = match part.method_in_words() {
+    let lines = contests.map(|contest_rules| {
+        let name = contest_rules
+            .contest()
+            .map_or_else(|| rules.title(), |it| &it.name);
+        let method = match contest_rules.method_in_words() {
             terms if !terms.is_empty() => terms.join(", "),
-            _ if part.is_question() => "a question without a threshold".to_owned(),
+            _ if contest_rules.is_question() => "a question without a threshold".to_owned(),
             _ => "1 seat, the most votes win".to_owned(),
         };
-        let part_roster = roster.part(rules, part);
-        let split = part_roster
+        let own_roster = roster.part(rules, contest_rules);
+        let split = own_roster
             .precincts()
-            .filter(|unit| part.is_split_in(unit));
+            .filter(|unit| contest_rules.is_split_in(unit));
         let mut split: Vec<String> = split.map(|unit| unit.name.clone()).collect();
         let more = split.len().saturating_sub(MAX_NAMES);
         split.truncate(MAX_NAMES);
         split.extend((more > 0).then(|| format!("{more} more")));
         let split = (!split.is_empty())
             .then(|| format!("; only some voters have it in {}", listed(&split, "and")));
-        let precincts = counted(part_roster.precincts().count(), "precinct");
-        let partial = if part.method().is_partial() {
+        let precincts = counted(own_roster.precincts().count(), "precinct");
+        let remark = if contest_rules.method().is_partial() {
             "; this count does NOT decide it"
         } else {
             ""
         };
         let split = split.unwrap_or_default();
-        match part.delegation() {
+        match contest_rules.delegation() {
             Some(it) => format!(
                 "{name}: {} The votes are those of {precincts}{split}.",
                 it.in_words()
             ),
-            None => format!("{name}: {method}, in {precincts}{split}{partial}"),
+            None => format!("{name}: {method}, in {precincts}{split}{remark}"),
         }
     });
     lines.collect()

@@ -59,7 +59,10 @@ pub(crate) async fn find(
     let worksheet = figures.and_then(|(leaf, _)| leaf.worksheet());
     let worksheet = worksheet
         .ok_or_else(|| inconsistent_node("the leaf that should have the figures has none"))?;
-    let open = trace.findings.iter().filter(|one| one.state == "open");
+    let open = trace
+        .findings
+        .iter()
+        .filter(|finding| finding.state == "open");
     Ok(Some(CurrentReport {
         leaf_index: head.leaf_index,
         hash,
@@ -119,14 +122,14 @@ async fn fetch_trace(
     }
     // One node may have old data, so a majority is asked if it answers, and the newest answer counts.
     let (mut answers, nodes) = (Vec::new(), connections.addresses().count());
-    let request_all = connections.any_that(ask, |trace| {
+    let answer = connections.any_that(ask, |trace| {
         answers.push(trace);
         let too_few = || Trouble::Unavailable("too few nodes have answered".to_owned());
         (answers.len() > nodes / 2)
             .then_some(())
             .ok_or_else(too_few)
     });
-    let outcome = request_all.await;
+    let outcome = answer.await;
     let newest = answers.into_iter().max_by_key(|trace| {
         let head = trace.head.as_ref().map(|head| head.leaf_index);
         (trace.tree_size, head)
@@ -228,8 +231,8 @@ pub(crate) fn changes(rules: &Rules, before: &Worksheet, after: &Worksheet) -> V
     let wording = Wording::from_rules(rules);
     let changes = differences.iter().map(|difference| {
         let Difference { cell, head, other } = difference;
-        let what = describe::cell(rules, cell, &wording);
-        format!("{what}: {head} -> {other}")
+        let cell_name = describe::cell(rules, cell, &wording);
+        format!("{cell_name}: {head} -> {other}")
     });
     let ties = (before.ties != after.ties).then(|| "games of chance".to_owned());
     let added = before.missing_groups(rules).into_iter();

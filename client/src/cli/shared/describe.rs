@@ -21,16 +21,16 @@ use super::{Wording, findings};
 const NAME_WIDTH: usize = 17;
 
 /// A precinct's state as a node sends it, in words for people. A state of a later release keeps its name.
-pub(crate) fn state_text(wire: &str) -> &str {
-    match Standing::parse(wire) {
-        Some(known) => known.in_words(),
-        None => wire,
+pub(crate) fn state_text(code: &str) -> &str {
+    match Standing::parse(code) {
+        Some(standing) => standing.in_words(),
+        None => code,
     }
 }
 
 /// What a leaf beside the current report is, in words for people. A state of a later release keeps its name.
-pub(crate) fn other_record_text(wire: &str) -> &str {
-    match wire {
+pub(crate) fn other_record_text(code: &str) -> &str {
+    match code {
         "agrees" => "another report with the same figures",
         "differs" => "another report with other figures",
         "superseded" => "a report that a correction has replaced",
@@ -61,8 +61,11 @@ pub(crate) fn leaf_lines(leaf: &Leaf, election: &Election, wording: &Wording) ->
     let describer = Describer { election, wording };
     let mut lines = describer.act(leaf);
     // The reason of a certification is not a person's text. It names the totals, which have their own line.
-    let certifies = matches!(leaf, Leaf::Close(close) if close.certified().is_some());
-    if let Some(reason) = leaf.reason().filter(|_| wording.is_json() || !certifies) {
+    let is_certification = matches!(leaf, Leaf::Close(close) if close.certified().is_some());
+    if let Some(reason) = leaf
+        .reason()
+        .filter(|_| wording.is_json() || !is_certification)
+    {
         lines.push(row("reason", reason.as_str()));
     }
     lines
@@ -111,8 +114,8 @@ pub(crate) fn cell(rules: &Rules, cell: &Cell, wording: &Wording) -> String {
 
 /// A group's name, or its id if the rules do not have it.
 pub(crate) fn group(rules: &Rules, id: &GroupId) -> String {
-    let known = rules.group(id);
-    known.map_or_else(|| id.to_string(), |known| known.name.clone())
+    let group = rules.group(id);
+    group.map_or_else(|| id.to_string(), |group| group.name.clone())
 }
 
 /// A unit's name and id, or only its id if the roster does not have it.
@@ -149,7 +152,7 @@ pub(crate) fn row(name: &str, value: impl AsRef<str>) -> String {
 }
 
 /// Describes a game of chance.
-fn game(tie: &Tie, wording: &Wording) -> String {
+fn game_text(tie: &Tie, wording: &Wording) -> String {
     let groups = tie.groups().iter().map(|it| wording.row(it.as_str()));
     let groups: Vec<&str> = groups.collect();
     let (prize, verdict) = match tie.kind() {
@@ -180,18 +183,18 @@ fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording)
         .iter()
         .map(|it| total_row(full_sheet, it))
         .collect();
-    for (part, sheet) in rules
+    for (contest_rules, sheet) in rules
         .parts()
         .filter_map(|it| Some((it, full_sheet.part(it)?)))
     {
-        lines.extend(part.contest().map(|contest| contest.name.clone()));
+        lines.extend(contest_rules.contest().map(|contest| contest.name.clone()));
         lines.extend(form.columns().iter().map(|column| {
             let cells = sheet.column(column.id).iter();
             let cells = cells.filter(|(_, number)| *number != Some(0));
             let cells = cells.filter_map(|(cell, number)| {
                 let group = cell.group.as_ref()?;
                 // The contest's name is in the line above.
-                let name = part.group(group).filter(|_| !wording.is_json());
+                let name = contest_rules.group(group).filter(|_| !wording.is_json());
                 let name = name.map_or(group.as_str(), |it| &it.name);
                 Some(format!("{name} {}", cell_text(number)))
             });
@@ -199,7 +202,8 @@ fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording)
             row(&column.name, cells.collect::<Vec<_>>().join(separator))
         }));
         lines.extend(
-            part.own_numbers()
+            contest_rules
+                .own_numbers()
                 .iter()
                 .filter(|_| rules.has_contests())
                 .map(|column| total_row(&sheet, column)),
@@ -209,7 +213,7 @@ fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording)
         full_sheet
             .ties
             .iter()
-            .map(|tie| row("chance", game(tie, wording))),
+            .map(|tie| row("chance", game_text(tie, wording))),
     );
     lines
 }
@@ -286,10 +290,10 @@ impl Describer<'_> {
             Channel::Photo => "read from a photograph of the sheet",
             Channel::Room => "written down in the room",
         };
-        let what = self.wording.pick("Second entry", "Second record");
-        let heading = format!("{what} of {}, {source}", self.unit(&attest.unit));
+        let title = self.wording.pick("Second entry", "Second record");
+        let heading = format!("{title} of {}, {source}", self.unit(&attest.unit));
         std::iter::once(heading)
-            .chain(sheet(self.rules(), &attest.figures, self.wording))
+            .chain(sheet_lines(self.rules(), &attest.figures, self.wording))
             .collect()
     }
 
@@ -305,12 +309,12 @@ impl Describer<'_> {
             .collect()
     }
 
-    fn hold(&self, withheld: &Scope) -> Vec<String> {
-        let scope = scope(self.election, withheld, self.wording);
+    fn hold(&self, held_scope: &Scope) -> Vec<String> {
+        let scope = scope(self.election, held_scope, self.wording);
         let embargo = self.election.latest().rules().embargo();
-        let when = embargo.map_or("", |_| ", except during the embargo");
+        let exception = embargo.map_or("", |_| ", except during the embargo");
         vec![format!(
-            "Withhold the results of {scope} from the result pages and feeds; the log still shows them{when}"
+            "Withhold the results of {scope} from the result pages and feeds; the log still shows them{exception}"
         )]
     }
 
@@ -341,12 +345,12 @@ impl Describer<'_> {
             Some(Channel::Photo) => ", keyed from a photograph of the sheet",
             Some(Channel::Room) => ", written down in the room",
         };
-        let number = if submission.seq == 1 {
+        let title = if submission.seq == 1 {
             "Report".to_owned()
         } else {
             format!("Report {}, a correction,", submission.seq)
         };
-        let mut lines = vec![format!("{number} of {unit}{source}")];
+        let mut lines = vec![format!("{title} of {unit}{source}")];
         let corrects = submission.supersedes.as_ref();
         lines.extend(corrects.map(|leaf| row("in place of", leaf_code(leaf))));
         let voucher = submission.voucher.as_ref();
@@ -356,7 +360,7 @@ impl Describer<'_> {
                 code.to_string(),
             )
         }));
-        lines.extend(sheet(
+        lines.extend(sheet_lines(
             self.rules(),
             &submission.figures.attested(),
             self.wording,
@@ -390,11 +394,12 @@ impl Describer<'_> {
             .findings
             .iter()
             .map(|code| match FindingCode::parse(code.as_str()) {
-                Some(known) if !self.wording.is_json() => {
-                    row(label, format!("{} [{known}]", findings::sentence(known)))
-                }
-                Some(known) => {
-                    let text = caucus::Finding::new(known, Vec::new(), String::new()).for_chair();
+                Some(finding) if !self.wording.is_json() => row(
+                    label,
+                    format!("{} [{finding}]", findings::sentence(finding)),
+                ),
+                Some(finding) => {
+                    let text = caucus::Finding::new(finding, Vec::new(), String::new()).for_chair();
                     row(label, format!("{}: {text}", code.as_str()))
                 }
                 None => row(label, code.as_str()),
@@ -413,7 +418,7 @@ impl Describer<'_> {
         };
         let heading = format!("{kind} of {}: {adopt}", self.unit(&recount.unit));
         std::iter::once(heading)
-            .chain(sheet(
+            .chain(sheet_lines(
                 self.rules(),
                 &recount.figures.attested(),
                 self.wording,
@@ -464,7 +469,7 @@ impl Describer<'_> {
 }
 
 fn revocation(revoke: &Revoke, wording: &Wording) -> Vec<String> {
-    let earlier = match revoke.earlier {
+    let validity = match revoke.earlier {
         Earlier::Doubt => wording.pick(
             "in doubt: its precincts come under review; their figures still count",
             "in doubt: its units come under review; their figures still count",
@@ -474,12 +479,12 @@ fn revocation(revoke: &Revoke, wording: &Wording) -> Vec<String> {
     vec![
         "Revoke a key: it can no longer sign".to_owned(),
         row("key", revoke.key.to_string()),
-        row("earlier acts", earlier),
+        row("earlier acts", validity),
     ]
 }
 
 /// A whole sheet with its evidence.
-fn sheet(rules: &Rules, figures: &AttestedFigures, wording: &Wording) -> Vec<String> {
+fn sheet_lines(rules: &Rules, figures: &AttestedFigures, wording: &Wording) -> Vec<String> {
     let mut lines = attested_columns(rules, figures, wording);
     let file = |evidence: &Evidence| {
         row(

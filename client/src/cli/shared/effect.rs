@@ -57,11 +57,12 @@ pub(crate) async fn authenticate_reader(connections: &Connections, leaf: &Leaf) 
 
 /// Prints the state after acts that were signed earlier, and warns of the scopes that each has left as they were.
 pub(crate) async fn print_state(output: Output, connections: &Connections, acts: &[Leaf]) {
-    let is_wide = |leaf: &Leaf| gate(leaf).is_some_and(|it| !matches!(it.scope, Scope::Unit(_)));
+    let is_multi_unit =
+        |leaf: &Leaf| gate(leaf).is_some_and(|it| !matches!(it.scope, Scope::Unit(_)));
     let mut remaining = acts.len();
     for leaf in acts {
         remaining = remaining.saturating_sub(1);
-        if remaining > 0 && !is_wide(leaf) {
+        if remaining > 0 && !is_multi_unit(leaf) {
             continue;
         }
         let Some(answer) = &fetch(connections, &leaf.text()).await else {
@@ -152,7 +153,7 @@ impl EffectView<'_> {
         }
         let warning_lines = self.answer.warnings.iter();
         let warning_lines = warning_lines.map(|it| warnings::describe(it, &Wording::default()));
-        rows.extend(warning_lines.map(|warning_lines| format!("  {warning_lines}")));
+        rows.extend(warning_lines.map(|line| format!("  {line}")));
         rows
     }
 
@@ -162,9 +163,9 @@ impl EffectView<'_> {
             .iter()
             .map(|it| row("precinct", unit_change(it)))
             .collect();
-        let listed = u64::try_from(units.len()).unwrap_or(u64::MAX);
-        let more = self.answer.unit_count.saturating_sub(listed);
-        rows.extend((more > 0).then(|| row("", format!("and {more} more precincts"))));
+        let row_count = u64::try_from(units.len()).unwrap_or(u64::MAX);
+        let unlisted = self.answer.unit_count.saturating_sub(row_count);
+        rows.extend((unlisted > 0).then(|| row("", format!("and {unlisted} more precincts"))));
         rows
     }
 }

@@ -13,8 +13,8 @@ pub(crate) struct Facts(Vec<(&'static str, Fact)>);
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
 enum Fact {
-    One(Value),
-    Each(Vec<Facts>),
+    Single(Value),
+    List(Vec<Facts>),
 }
 
 impl Facts {
@@ -38,7 +38,7 @@ impl Facts {
     /// Adds a list of things, each with its own facts.
     #[must_use]
     pub(crate) fn with_each(mut self, name: &'static str, items: Vec<Facts>) -> Facts {
-        self.0.push((name, Fact::Each(items)));
+        self.0.push((name, Fact::List(items)));
         self
     }
 
@@ -59,13 +59,13 @@ impl Facts {
 
 impl Fact {
     fn new(value: impl Serialize) -> Fact {
-        Fact::One(serde_json::to_value(value).unwrap_or_default())
+        Fact::Single(serde_json::to_value(value).unwrap_or_default())
     }
 
     fn lines(&self) -> Vec<String> {
         match self {
-            Fact::One(value) => value_lines(value),
-            Fact::Each(items) => items.iter().flat_map(Facts::lines).collect(),
+            Fact::Single(value) => value_lines(value),
+            Fact::List(items) => items.iter().flat_map(Facts::lines).collect(),
         }
     }
 }
@@ -78,17 +78,17 @@ fn value_lines(value: &Value) -> Vec<String> {
         Value::String(text) => text.lines().map(str::to_owned).collect(),
         Value::Array(values) => {
             let mut lines: Vec<String> = Vec::new();
-            for next in values.iter().flat_map(value_lines) {
+            for item in values.iter().flat_map(value_lines) {
                 match lines.last_mut() {
                     // Single words share a line; texts with spaces do not.
                     Some(last)
-                        if !next.contains(' ')
-                            && last.len().saturating_add(next.len()) < LINE_WIDTH =>
+                        if !item.contains(' ')
+                            && last.len().saturating_add(item.len()) < LINE_WIDTH =>
                     {
                         last.push_str(", ");
-                        last.push_str(&next);
+                        last.push_str(&item);
                     }
-                    Some(_) | None => lines.push(next),
+                    Some(_) | None => lines.push(item),
                 }
             }
             lines

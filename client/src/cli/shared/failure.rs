@@ -42,11 +42,11 @@ impl Failure {
     pub(crate) fn unknown<'n, N: fmt::Display + 'n>(
         what: &str,
         name: &N,
-        known: impl Iterator<Item = &'n N>,
+        choices: impl Iterator<Item = &'n N>,
     ) -> Failure {
-        let known: Vec<String> = known.map(|name| format!("`{name}`")).collect();
+        let choices: Vec<String> = choices.map(|name| format!("`{name}`")).collect();
         let what = format!("there is no {what} `{name}`");
-        Failure::new(Exit::Usage, what).advise(format!("choose one of {}", known.join(", ")))
+        Failure::new(Exit::Usage, what).advise(format!("choose one of {}", choices.join(", ")))
     }
 
     /// Adds a cause.
@@ -74,8 +74,8 @@ impl Failure {
 
     /// Sets what to do next.
     #[must_use]
-    pub(crate) fn advise(mut self, now: impl Into<String>) -> Failure {
-        self.now = Some(now.into());
+    pub(crate) fn advise(mut self, advice: impl Into<String>) -> Failure {
+        self.now = Some(advice.into());
         self
     }
 }
@@ -106,12 +106,12 @@ impl<T, E: Error> OrFail<T> for Result<T, E> {
 pub(crate) trait Advise {
     /// See [`Failure::advise`].
     #[must_use]
-    fn advise(self, now: impl Into<String>) -> Self;
+    fn advise(self, advice: impl Into<String>) -> Self;
 }
 
 impl<T> Advise for Outcome<T> {
-    fn advise(self, now: impl Into<String>) -> Self {
-        self.map_err(|failure| failure.advise(now))
+    fn advise(self, advice: impl Into<String>) -> Self {
+        self.map_err(|failure| failure.advise(advice))
     }
 }
 

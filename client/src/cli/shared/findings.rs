@@ -77,8 +77,8 @@ pub(crate) fn sentence(code: FindingCode) -> String {
     if let Some((_, text)) = SENTENCES.iter().find(|(known, _)| *known == code) {
         return (*text).to_owned();
     }
-    let for_chair = Finding::new(code, Vec::new(), String::new()).by_its_code();
-    for_chair.split(';').next().unwrap_or_default().to_owned()
+    let chair_text = Finding::new(code, Vec::new(), String::new()).by_its_code();
+    chair_text.split(';').next().unwrap_or_default().to_owned()
 }
 
 /// The name of a cell, such as `Joe Biden, final alignment`.
@@ -101,13 +101,13 @@ fn details(finding: &v1::Finding) -> &str {
 }
 
 /// Each cell with its two numbers. Nodes of earlier releases send them only as text, which is shown as it is.
-fn differences(finding: &v1::Finding, other: &str, wording: &Wording) -> String {
+fn differences(finding: &v1::Finding, other_label: &str, wording: &Wording) -> String {
     if finding.differences.is_empty() {
         return wording.with_names(details(finding));
     }
     let line = |it: &v1::CellPair| {
         format!(
-            "{}: report {}, {other} {}",
+            "{}: report {}, {other_label} {}",
             cell_name(it, wording),
             it.before,
             it.after

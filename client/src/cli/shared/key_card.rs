@@ -21,14 +21,14 @@ pub(crate) enum CardContent {
 /// Reads a card at the terminal, or from standard input if there is no terminal.
 pub(crate) fn read(output: Output, echo: bool) -> Outcome<CardContent> {
     let text = if output.can_ask() {
-        ask_groups(echo)?
+        ask_chunks(echo)?
     } else {
         files::read_text(Path::new("-"))?
     };
     let text = text.trim();
     if let Some(secret) = chair::secret_in(text) {
         return KeyFile::parse(secret)
-            .and_then(|scanned| scanned.open(None))
+            .and_then(|file| file.open(None))
             .and_then(SecretKey::into_signer)
             .map(|key| CardContent::Scanned(Box::new(key)))
             .map_err(|error| secrets::failure(Path::new("the scanned code"), &error));
@@ -119,22 +119,22 @@ fn is_scanned(text: &str) -> bool {
 
 /// Asks for each group until it is valid, so a misread group is corrected immediately. A scanner types the whole code
 /// at the prompt for the first group.
-fn ask_groups(echo: bool) -> Outcome<String> {
-    let mut groups: Vec<String> = Vec::new();
+fn ask_chunks(echo: bool) -> Outcome<String> {
+    let mut chunks: Vec<String> = Vec::new();
     // The first group determines how many groups follow.
     let mut form = None;
-    while groups.len() < form.map_or(1, CardForm::groups) {
-        let number = groups.len().saturating_add(1);
+    while chunks.len() < form.map_or(1, CardForm::groups) {
+        let number = chunks.len().saturating_add(1);
         let prompt = match form {
             Some(form) => format!("group {number} of {}", form.groups()),
             None => "group 1".to_owned(),
         };
-        let validate = move |typed: &String| match form {
-            Some(form) => form.check_group(number, typed),
-            None if is_scanned(typed) => Ok(()),
-            None => CardForm::from_first_group(typed).map(drop),
+        let validate = move |input: &String| match form {
+            Some(form) => form.check_group(number, input),
+            None if is_scanned(input) => Ok(()),
+            None => CardForm::from_first_group(input).map(drop),
         };
-        let typed = if echo {
+        let input = if echo {
             dialoguer::Input::new()
                 .with_prompt(prompt)
                 .validate_with(validate)
@@ -145,13 +145,13 @@ fn ask_groups(echo: bool) -> Outcome<String> {
                 .validate_with(validate)
                 .interact()
         }?;
-        if is_scanned(&typed) {
-            return Ok(typed);
+        if is_scanned(&input) {
+            return Ok(input);
         }
-        form = form.or_else(|| CardForm::from_first_group(&typed).ok());
-        groups.push(typed);
+        form = form.or_else(|| CardForm::from_first_group(&input).ok());
+        chunks.push(input);
     }
-    Ok(groups.join(" "))
+    Ok(chunks.join(" "))
 }
 
 fn ask_id() -> Outcome<KeyId> {

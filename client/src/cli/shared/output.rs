@@ -135,18 +135,18 @@ pub(crate) fn without_nulls(mut object: Value) -> Value {
 pub(crate) fn print(text: &str) -> Outcome {
     let escaped = io::stdout().is_terminal().then(|| printable::text(text));
     let text = escaped.as_deref().unwrap_or(text);
-    let end = if text.is_empty() || text.ends_with('\n') {
+    let newline = if text.is_empty() || text.ends_with('\n') {
         ""
     } else {
         "\n"
     };
-    print_bytes(format!("{text}{end}").as_bytes())
+    print_bytes(format!("{text}{newline}").as_bytes())
 }
 
 /// Writes bytes to standard output. A reader that has stopped reading is not an error.
 pub(crate) fn print_bytes(bytes: &[u8]) -> Outcome {
-    let mut out = anstream::stdout().lock();
-    match out.write_all(bytes).and_then(|()| out.flush()) {
+    let mut stdout = anstream::stdout().lock();
+    match stdout.write_all(bytes).and_then(|()| stdout.flush()) {
         // The reader closed the pipe early, as in `tally results | head`. That is not an error.
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(Exit::Done),
         Err(error) => {
@@ -164,7 +164,7 @@ pub(crate) fn warn(text: &str) {
 /// Prints lines to standard error. In the system journal each line has its priority.
 fn print_diagnostic(priority: Priority, text: &str) {
     let text = printable::text(text);
-    let marked = journal::is_journal(&io::stderr()).then(|| priority.mark(&text));
-    let text = marked.as_deref().unwrap_or(&text);
+    let journal_text = journal::is_journal(&io::stderr()).then(|| priority.mark(&text));
+    let text = journal_text.as_deref().unwrap_or(&text);
     let _ = writeln!(anstream::stderr().lock(), "{text}");
 }

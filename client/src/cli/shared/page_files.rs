@@ -11,7 +11,8 @@ const COMPRESSED: [&str; 2] = [".br", ".gz"];
 
 /// Every file by its name, without the compressed copies.
 pub(crate) fn uncompressed_files() -> impl Iterator<Item = (String, Vec<u8>)> {
-    let names = PageFiles::iter().filter(|name| !COMPRESSED.iter().any(|end| name.ends_with(end)));
+    let names =
+        PageFiles::iter().filter(|name| !COMPRESSED.iter().any(|suffix| name.ends_with(suffix)));
     names.filter_map(|name| Some((name.to_string(), PageFiles::get(&name)?.data.into_owned())))
 }
 
@@ -43,7 +44,7 @@ pub(crate) fn exported_nodes(html: &str) -> Option<Vec<String>> {
 /// Adds the nodes' addresses to a page, and a policy that allows requests only to them.
 fn with_nodes(html: &str, nodes: &[String]) -> String {
     let charset = "<meta charset=\"utf-8\">";
-    let first = nodes.first().map_or("", String::as_str);
+    let first_node = nodes.first().map_or("", String::as_str);
     let head = format!(
         "{charset}\n<meta http-equiv=\"Content-Security-Policy\" content=\"{}\">\n\
          <meta name=\"referrer\" content=\"no-referrer\">\n\
@@ -52,7 +53,7 @@ fn with_nodes(html: &str, nodes: &[String]) -> String {
         nodes.join(" ")
     );
     html.replacen(charset, &head, 1)
-        .replace("href=\"/v1/", &format!("href=\"{first}/v1/"))
+        .replace("href=\"/v1/", &format!("href=\"{first_node}/v1/"))
 }
 
 /// Warns if this program has no pages. The node that was built with it then has none either.

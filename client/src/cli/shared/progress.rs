@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use super::Output;
 
 /// The time before the first line, and between two lines.
-const INTERVAL: Duration = Duration::from_secs(2);
+const REPORT_INTERVAL: Duration = Duration::from_secs(2);
 
 /// A step with fewer items is slow only on an overloaded machine, and its output stays the same there.
 const MIN_ITEMS: usize = 100;
@@ -28,7 +28,7 @@ impl Progress {
         let (step, counter) = (format!("{step} {items} {noun}"), Arc::clone(&done));
         let start = Instant::now();
         let report = move || {
-            while stop_signal.recv_timeout(INTERVAL) == Err(RecvTimeoutError::Timeout) {
+            while stop_signal.recv_timeout(REPORT_INTERVAL) == Err(RecvTimeoutError::Timeout) {
                 let seconds = start.elapsed().as_secs();
                 output.say(&match counter.load(Ordering::Relaxed) {
                     0 => format!("{step}: {seconds} s so far"),

@@ -14,8 +14,8 @@ use super::{Exit, Failure, OrFail, Outcome, Output, describe, remarks};
 
 /// The source of answers.
 pub(crate) trait Questions {
-    /// Asks for a number. `before` is the earlier answer.
-    fn number(&mut self, question: &str, before: Option<i64>) -> Outcome<i64>;
+    /// Asks for a number. `default` is the earlier answer.
+    fn number(&mut self, question: &str, default: Option<i64>) -> Outcome<i64>;
     /// Asks for a number; the cell may be unreadable.
     fn cell(&mut self, question: &str) -> Outcome<Cell>;
     /// Asks for one of the choices; returns its index.
@@ -24,24 +24,24 @@ pub(crate) trait Questions {
     fn say(&mut self, text: &str);
 }
 
-/// Asks for every figure of a sheet. `earlier` has the earlier answers. `save` is called after each answer, so that no
+/// Asks for every figure of a sheet. `old_answers` has the earlier answers. `save` is called after each answer, so that no
 /// answer is lost.
 pub(crate) fn ask_sheet(
     questions: &mut impl Questions,
     unit: &Unit,
     rules: &Rules,
-    earlier: RawWorksheet,
+    old_answers: RawWorksheet,
     mut save: impl FnMut(&RawWorksheet) -> Outcome<()>,
 ) -> Outcome<RawWorksheet> {
     let mut raw = RawWorksheet {
         unit: unit.id.to_string(),
-        ..earlier
+        ..old_answers
     };
     questions.say(&format!("{} ({})", unit.name, unit.id));
     let form = rules.form();
     for column in form.room() {
-        let before = raw.room.get(column.id.as_str()).copied();
-        let number = questions.number(&column.name, before)?;
+        let default = raw.room.get(column.id.as_str()).copied();
+        let number = questions.number(&column.name, default)?;
         raw.room.insert(column.id.to_string(), number);
         save(&raw)?;
     }
@@ -67,15 +67,15 @@ pub(crate) fn ask_sheet(
         return Ok(raw);
     }
     ask_games(questions, unit, rules, &mut raw, &mut save)?;
-    let last = counts_so_far(&raw, unit, rules);
-    let last = last.map(|sheet| Alignments::of(rules, &sheet).last);
+    let final_counts = counts_so_far(&raw, unit, rules);
+    let final_counts = final_counts.map(|sheet| Alignments::of(rules, &sheet).last);
     for column in form.columns().iter().filter(is_award) {
         for group in rules.groups() {
-            let is_empty = last
+            let is_empty = final_counts
                 .as_ref()
-                .is_some_and(|last| last.get(&group.id) == People::ZERO);
+                .is_some_and(|final_counts| final_counts.get(&group.id) == People::ZERO);
             if is_empty {
-                row(&mut raw, group).insert(column.id.to_string(), 0);
+                row_mut(&mut raw, group).insert(column.id.to_string(), 0);
             } else {
                 ask_cell(questions, &mut raw, group, column)?;
             }
@@ -92,22 +92,22 @@ fn ask_contests(
     mut raw: RawWorksheet,
     mut save: impl FnMut(&RawWorksheet) -> Outcome<()>,
 ) -> Outcome<RawWorksheet> {
-    for part in rules.parts() {
-        let Some(contest) = part.contest() else {
+    for contest_rules in rules.parts() {
+        let Some(contest) = contest_rules.contest() else {
             continue;
         };
         questions.say(&contest.name);
         for column in rules.form().columns() {
-            for group in part.groups() {
-                let (id, name) = (part.whole_group(&group.id), group.name.clone());
+            for group in contest_rules.groups() {
+                let (id, name) = (contest_rules.whole_group(&group.id), group.name.clone());
                 ask_cell(questions, &mut raw, &caucus::Group { id, name }, column)?;
                 save(&raw)?;
             }
         }
         let (id, name) = (contest.id.row(), contest.name.clone());
-        let own_row = caucus::Group { id, name };
-        for column in part.own_numbers() {
-            ask_cell(questions, &mut raw, &own_row, column)?;
+        let contest_row = caucus::Group { id, name };
+        for column in contest_rules.own_numbers() {
+            ask_cell(questions, &mut raw, &contest_row, column)?;
             save(&raw)?;
         }
     }
@@ -121,9 +121,9 @@ fn ask_cell(
     group: &caucus::Group,
     column: &Column,
 ) -> Outcome<()> {
-    let cells = row(raw, group);
-    let before = cells.get(column.id.as_str()).copied();
-    let number = questions.number(&format!("{}, {}", column.name, group.name), before)?;
+    let cells = row_mut(raw, group);
+    let default = cells.get(column.id.as_str()).copied();
+    let number = questions.number(&format!("{}, {}", column.name, group.name), default)?;
     cells.insert(column.id.to_string(), number);
     Ok(())
 }
@@ -132,11 +132,11 @@ fn ask_cell(
 fn threshold(unit: &Unit, rules: &Rules, raw: &RawWorksheet) -> Option<People> {
     rules.award()?;
     let people = rules.attendees(&counts_so_far(raw, unit, rules)?);
-    let elect = caucus::delegates_to_elect(rules, unit, people);
-    caucus::threshold(rules, elect, people).people()
+    let delegates = caucus::delegates_to_elect(rules, unit, people);
+    caucus::threshold(rules, delegates, people).people()
 }
 
-fn row<'a>(raw: &'a mut RawWorksheet, group: &caucus::Group) -> &'a mut RawRow {
+fn row_mut<'a>(raw: &'a mut RawWorksheet, group: &caucus::Group) -> &'a mut RawRow {
     raw.groups.entry(group.id.to_string()).or_default()
 }
 
@@ -153,7 +153,7 @@ fn ask_games(
         // Invalid counts are reported at the end, together with all other errors.
         return Ok(());
     };
-    if !games_still_due(unit, rules, &counts) {
+    if !ties_still_apply(unit, rules, &counts) {
         raw.ties.clear();
         counts.ties.clear();
         save(raw)?;
@@ -178,7 +178,7 @@ fn ask_games(
 }
 
 /// Whether the games typed before still belong to these counts: without them the same game must be due.
-fn games_still_due(unit: &Unit, rules: &Rules, counts: &Worksheet) -> bool {
+fn ties_still_apply(unit: &Unit, rules: &Rules, counts: &Worksheet) -> bool {
     if counts.ties.is_empty() {
         return true;
     }
@@ -188,7 +188,7 @@ fn games_still_due(unit: &Unit, rules: &Rules, counts: &Worksheet) -> bool {
         Award::TieToBreak(tie) => counts
             .ties
             .iter()
-            .any(|typed| typed.kind() == tie.kind && typed.groups() == tie.groups),
+            .any(|game| game.kind() == tie.kind && game.groups() == tie.groups),
         Award::Settled { .. }
         | Award::OneDelegate { .. }
         | Award::NobodyViable { .. }
@@ -200,7 +200,7 @@ fn games_still_due(unit: &Unit, rules: &Rules, counts: &Worksheet) -> bool {
 fn counts_so_far(raw: &RawWorksheet, unit: &Unit, rules: &Rules) -> Option<Worksheet> {
     let mut counts = raw.clone();
     for group in rules.groups() {
-        let cells = row(&mut counts, group);
+        let cells = row_mut(&mut counts, group);
         for column in rules.form().columns() {
             cells.entry(column.id.to_string()).or_insert(0);
         }
@@ -268,16 +268,16 @@ pub(crate) fn ask_attested(
         sheet.room.insert(column.id.to_string(), cell);
     }
     let form = rules.form();
-    for part in rules.of_unit(unit).parts() {
-        if let Some(contest) = part.contest() {
+    for contest_rules in rules.of_unit(unit).parts() {
+        if let Some(contest) = contest_rules.contest() {
             questions.say(&contest.name);
         }
-        let groups = part.groups().iter();
-        let groups = groups.map(|it| (part.whole_group(&it.id), &it.name, form.columns()));
-        let own_row = part
+        let groups = contest_rules.groups().iter();
+        let groups = groups.map(|it| (contest_rules.whole_group(&it.id), &it.name, form.columns()));
+        let contest_row = contest_rules
             .contest()
-            .map(|it| (it.id.row(), &it.name, part.own_numbers()));
-        for (id, name, columns) in groups.chain(own_row) {
+            .map(|it| (it.id.row(), &it.name, contest_rules.own_numbers()));
+        for (id, name, columns) in groups.chain(contest_row) {
             for column in columns {
                 let cell = questions.cell(&format!("{}, {name}", column.name))?;
                 let row = sheet.groups.entry(id.to_string()).or_default();
@@ -307,12 +307,12 @@ impl Terminal {
 }
 
 impl Questions for Terminal {
-    fn number(&mut self, question: &str, before: Option<i64>) -> Outcome<i64> {
+    fn number(&mut self, question: &str, default: Option<i64>) -> Outcome<i64> {
         let mut input = Input::<String>::new()
             .with_prompt(question)
             .validate_with(|text: &String| whole_number(text).map(|_| ()));
-        if let Some(before) = before {
-            input = input.default(before.to_string());
+        if let Some(default) = default {
+            input = input.default(default.to_string());
         }
         let text = input.interact_text().or_fail(Exit::Interrupted, STOPPED)?;
         whole_number(&text).map_err(|why| Failure::new(Exit::Usage, why))

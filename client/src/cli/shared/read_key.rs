@@ -26,7 +26,7 @@ pub(crate) struct ReadKeyFlag {
     passphrase_file: Option<PathBuf>,
     /// A command may connect several times, and asks for the passphrase only once.
     #[arg(skip)]
-    opened: Arc<OnceLock<Outcome<SignerKey>>>,
+    cached_key: Arc<OnceLock<Outcome<SignerKey>>>,
 }
 
 impl ReadKeyFlag {
@@ -48,7 +48,7 @@ impl ReadKeyFlag {
         };
         let files = Vec::from_iter(self.passphrase_file.clone());
         let key = self
-            .opened
+            .cached_key
             .get_or_init(|| Passphrases { files }.signer(output, file));
         Ok(connections.reading_with(key.as_ref().map_err(Clone::clone)?))
     }

@@ -11,12 +11,12 @@ pub(crate) fn game_due(tie: &TieToBreak) -> String {
         caucus::TieKind::Reduce => "to give one delegate up",
         caucus::TieKind::Merge => "to realign, as more groups are viable than there are delegates",
     };
-    let prizes = match tie.prizes {
+    let subject = match tie.prizes {
         1 => "one of them is".to_owned(),
-        more => format!("{more} of them are"),
+        count => format!("{count} of them are"),
     };
     format!(
-        "{} are exactly equal, and {prizes} {outcome}: a game of chance is due",
+        "{} are exactly equal, and {subject} {outcome}: a game of chance is due",
         groups.join(" and ")
     )
 }

@@ -75,7 +75,7 @@ impl Passphrases {
         dialoguer::Password::new()
             .with_prompt("passphrase of the machines' keys")
             .interact()
-            .map(|typed| format!("{typed}\n"))
+            .map(|input| format!("{input}\n"))
             .map_err(Failure::from)
     }
 
@@ -127,12 +127,12 @@ impl Passphrases {
         match self.files.as_slice() {
             [file] => read_passphrase(file),
             [] if output.can_ask() => {
-                let typed = dialoguer::Password::new()
+                let input = dialoguer::Password::new()
                     .with_prompt("passphrase")
                     .with_confirmation("once more", "the passphrases differ")
-                    .validate_with(|typed: &String| Passphrase::parse(typed).map(drop))
+                    .validate_with(|input: &String| Passphrase::parse(input).map(drop))
                     .interact()?;
-                Passphrase::parse(&typed).or_fail(Exit::Usage, "this passphrase cannot be used")
+                Passphrase::parse(&input).or_fail(Exit::Usage, "this passphrase cannot be used")
             }
             [] => Err(Failure::new(Exit::Usage, "no passphrase to encrypt with")
                 .advise("give --passphrase-file FILE, or run the command at a terminal")),
@@ -144,25 +144,26 @@ impl Passphrases {
 
 /// Encrypts a key with a passphrase and a new salt; returns the text of its file.
 pub(crate) fn seal(key: &SecretKey, passphrase: &Passphrase) -> Outcome<String> {
-    key.to_sealed(passphrase, &salting())
+    key.to_sealed(passphrase, &new_salting())
         .or_fail(Exit::Failed, "cannot encrypt the key")
 }
 
 /// As [`seal`], for the key of a certificate.
 pub(crate) fn seal_pem(pem: &str, passphrase: &Passphrase) -> Outcome<String> {
-    keyfile::seal_pem(pem, passphrase, &salting()).or_fail(Exit::Failed, "cannot encrypt the key")
+    keyfile::seal_pem(pem, passphrase, &new_salting())
+        .or_fail(Exit::Failed, "cannot encrypt the key")
 }
 
 /// Decrypts the key of a certificate, which was read from `path`.
-pub(crate) fn open_pem(path: &Path, sealed: &str, typed: &str) -> Outcome<String> {
+pub(crate) fn open_pem(path: &Path, sealed_pem: &str, input: &str) -> Outcome<String> {
     let name = path.display().to_string();
-    Passphrase::parse(typed)
-        .and_then(|passphrase| keyfile::open_pem(&name, sealed, &passphrase))
+    Passphrase::parse(input)
+        .and_then(|passphrase| keyfile::open_pem(&name, sealed_pem, &passphrase))
         .or_fail(Exit::Usage, "the key of a certificate was not opened")
         .advise("give the passphrase that was chosen for the machines in `tally election setup`")
 }
 
-fn salting() -> Salting {
+fn new_salting() -> Salting {
     Salting {
         salt: SystemRandom.id(),
         iv: SystemRandom.id(),
@@ -223,11 +224,11 @@ fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> Outcome<SecretKe
         return Err(passphrase_needed(path, file));
     }
     let attempt = || -> Outcome<Result<SecretKey, keyfile::Error>> {
-        let typed = dialoguer::Password::new()
+        let input = dialoguer::Password::new()
             .with_prompt(format!("passphrase of {}", file.verifier().name()))
             .interact()?;
         let file = load(path)?;
-        Ok(Passphrase::parse(&typed).and_then(|passphrase| file.open(Some(&passphrase))))
+        Ok(Passphrase::parse(&input).and_then(|passphrase| file.open(Some(&passphrase))))
     };
     for _ in 0..RETRIES {
         match attempt()? {

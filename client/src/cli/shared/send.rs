@@ -91,8 +91,8 @@ const MAX_COPIES: u32 = 32;
 /// Saves a note to disk, which must happen before it is sent. If the outbox has the same text with other signatures,
 /// both are kept.
 pub(crate) fn save(outbox: &Outbox<Directory>, note: &SignedNote) -> Outcome<EntryName> {
-    let first = entry_name(note)?;
-    let mut name = first.clone();
+    let base_name = entry_name(note)?;
+    let mut name = base_name.clone();
     let mut copies: u32 = 1;
     loop {
         match outbox.keep(&name, note.bytes()) {
@@ -101,7 +101,7 @@ pub(crate) fn save(outbox: &Outbox<Directory>, note: &SignedNote) -> Outcome<Ent
                 if copies < MAX_COPIES && has_same_text(outbox, &name, note) =>
             {
                 copies = copies.saturating_add(1);
-                name = first.signed_anew(copies);
+                name = base_name.signed_anew(copies);
             }
             Err(error) => {
                 return Err(Failure::new(
@@ -201,7 +201,7 @@ fn receipted_result(
         receipted.effect
     };
     let is_same = matches!(rival_status, Some(RivalStatus::SameFigures { .. }));
-    let paper = if matches!(proof.leaf(), Leaf::Submission(_)) {
+    let paper_hint = if matches!(proof.leaf(), Leaf::Submission(_)) {
         "   write it on the paper sheet"
     } else {
         ""
@@ -213,7 +213,7 @@ fn receipted_result(
         .collect();
     SendResult {
         words: format!(
-            "{verdict}\n  leaf     {}\n  code     {}{paper}\n  cosigned by {}\n  receipt  {}",
+            "{verdict}\n  leaf     {}\n  code     {}{paper_hint}\n  cosigned by {}\n  receipt  {}",
             proof.index(),
             proof.code(),
             nodes.join(", "),
@@ -258,15 +258,20 @@ fn verdict(effect: Effect, has_unit: bool) -> (Exit, String) {
     (exit, text.to_owned())
 }
 
-fn refused_result(result: SendResult, refusal: Refused, node: &str, others: bool) -> SendResult {
-    let others = if others {
+fn refused_result(
+    result: SendResult,
+    refusal: Refused,
+    node: &str,
+    has_others: bool,
+) -> SendResult {
+    let suffix = if has_others {
         " and most of the others"
     } else {
         ""
     };
     SendResult {
         words: format!(
-            "Refused ({}): {}\n  now: {}\n  answered by {node}{others}; it stays in the outbox",
+            "Refused ({}): {}\n  now: {}\n  answered by {node}{suffix}; it stays in the outbox",
             refusal.code, refusal.message, refusal.advice,
         ),
         facts: result

@@ -167,9 +167,9 @@ pub(crate) fn known(election: &Election, name: &str) -> Option<(VerifierKey, Pla
 
 /// The unit and slot in a key's name: `<election>/<unit>/<slot>`.
 pub(crate) fn slot_of(election: &Election, name: &str) -> Option<(UnitId, Slot)> {
-    let rest = name
+    let suffix = name
         .strip_prefix(election.id().as_str())?
         .strip_prefix('/')?;
-    let (unit, slot) = rest.split_once('/')?;
+    let (unit, slot) = suffix.split_once('/')?;
     Some((UnitId::parse(unit).ok()?, Slot::parse(slot)?))
 }

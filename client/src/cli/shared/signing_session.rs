@@ -64,7 +64,7 @@ pub(crate) struct SendOptions {
     #[command(flatten)]
     pub(crate) remote: Remote,
     #[command(flatten)]
-    pub(crate) kept: OutboxFolder,
+    pub(crate) outbox: OutboxFolder,
     #[command(flatten)]
     pub(crate) passphrases: Passphrases,
 }
@@ -135,7 +135,7 @@ impl SendOptions {
         output: Output,
         keys: Vec<SessionKey>,
     ) -> Outcome<SigningSession> {
-        let outbox = self.kept.open()?;
+        let outbox = self.outbox.open()?;
         let (opened, connections, is_reachable) =
             trust::open_for_sending(output, &self.remote, outbox.disk().path()).await?;
         if opened.election.kind() == receipt::ElectionKind::Rehearsal {
@@ -238,8 +238,8 @@ impl SigningSession {
         if rules.group(group).is_some() {
             return Ok(());
         }
-        let known = rules.groups().iter().map(|group| &group.id);
-        Err(Failure::unknown("group", group, known))
+        let ids = rules.groups().iter().map(|group| &group.id);
+        Err(Failure::unknown("group", group, ids))
     }
 
     /// The connections, if a node has answered when the session began.
@@ -406,13 +406,13 @@ impl SigningSession {
             .with("signers_needed", signers.needed);
         self.output.result("tally.signed/v1", &facts, || {
             let file = shell::path(file);
-            let next = if signers.names.len() < signers.needed {
+            let next_step = if signers.names.len() < signers.needed {
                 format!("`tally sign {file} --key FILE` on the next signer's machine")
             } else {
                 format!("`tally sign {file}` sends it; it needs no further signature")
             };
             format!(
-                "signed by {}; nothing was sent\n  next {next}",
+                "signed by {}; nothing was sent\n  next {next_step}",
                 signers.describe()
             )
         })

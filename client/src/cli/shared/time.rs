@@ -122,34 +122,34 @@ fn unix_seconds(moment: Timestamp) -> Option<UnixSeconds> {
 
 /// Splits off `Z`, `UTC`, an offset or a zone's full name. Abbreviations are not read: three zones are called CST.
 fn split_zone(text: &str) -> (&str, Option<TimeZone>) {
-    let mut utc = ["UTC", "utc", "GMT", "Z"].into_iter();
-    if let Some(clock) = utc.find_map(|name| text.strip_suffix(name)) {
+    let mut utc_names = ["UTC", "utc", "GMT", "Z"].into_iter();
+    if let Some(clock) = utc_names.find_map(|name| text.strip_suffix(name)) {
         return (clock, Some(TimeZone::UTC));
     }
     let name = text.rsplit_once(' ').filter(|(_, name)| name.contains('/'));
-    let sign = text.rfind(['+', '-']);
-    let offset = sign.and_then(|sign| text.split_at_checked(sign));
+    let index = text.rfind(['+', '-']);
+    let offset = index.and_then(|index| text.split_at_checked(index));
     // `7pm-10` is a span of hours.
     let offset = offset.filter(|(_, offset)| offset.len() > "-10".len());
-    let found = name.into_iter().chain(offset).find_map(|(clock, zone)| {
+    let split = name.into_iter().chain(offset).find_map(|(clock, zone)| {
         let zone = DateTimeParser::new().parse_time_zone(zone).ok()?;
         Some((clock.trim_end_matches("UTC"), Some(zone)))
     });
-    found.unwrap_or((text, None))
+    split.unwrap_or((text, None))
 }
 
 fn parse_date_time(text: &str) -> Result<DateTime, String> {
     let text = text.to_lowercase().replace(',', " ");
     let text = text.replace("a.m.", "am").replace("p.m.", "pm");
     let words = text.split_whitespace().filter(|word| *word != "at");
-    let text = words.map(without_suffix).collect::<Vec<_>>().join(" ");
+    let text = words.map(strip_ordinal).collect::<Vec<_>>().join(" ");
     let text = text.replace(" am", "am").replace(" pm", "pm");
     let (day, time) = text.rsplit_once([' ', 't']).ok_or(FORMAT_ADVICE)?;
     Ok(parse_date(day)?.to_datetime(parse_time(time)?))
 }
 
 /// Turns `jan.` into `jan`, and `31st` into `31`.
-fn without_suffix(word: &str) -> &str {
+fn strip_ordinal(word: &str) -> &str {
     let mut suffixes = ["st", "nd", "rd", "th"].into_iter();
     let day = suffixes.find_map(|suffix| word.strip_suffix(suffix));
     day.filter(|day| day.parse::<u8>().is_ok())
@@ -157,15 +157,15 @@ fn without_suffix(word: &str) -> &str {
 }
 
 fn parse_date(text: &str) -> Result<Date, String> {
-    const DATES: [&str; 9] = [
+    const DATE_FORMATS: [&str; 9] = [
         "%Y-%m-%d", "%Y/%m/%d", "%m/%d/%Y", "%d/%m/%Y", "%d.%m.%Y", "%b %d %Y", "%B %d %Y",
         "%d %b %Y", "%d %B %Y",
     ];
-    let with_weekday = |form| ["", "%a ", "%A "].map(|weekday| format!("{weekday}{form}"));
-    let forms = DATES.into_iter().flat_map(with_weekday);
+    let with_weekday = |format| ["", "%a ", "%A "].map(|weekday| format!("{weekday}{format}"));
+    let formats = DATE_FORMATS.into_iter().flat_map(with_weekday);
     // `%Y` also reads `28`, as the year 28.
-    let mut dates = forms
-        .filter_map(|form| Date::strptime(form, text).ok())
+    let mut dates = formats
+        .filter_map(|format| Date::strptime(format, text).ok())
         .filter(|date| date.year() >= 1970);
     let first = dates.next().ok_or(FORMAT_ADVICE)?;
     match dates.find(|other| *other != first) {
@@ -179,8 +179,8 @@ fn parse_date(text: &str) -> Result<Date, String> {
 }
 
 fn parse_time(text: &str) -> Result<Time, String> {
-    let mut forms = ["%H:%M", "%H:%M:%S", "%I%p", "%I:%M%p", "%I:%M:%S%p"].into_iter();
-    let time = forms.find_map(|form| Time::strptime(form, text).ok());
+    let mut formats = ["%H:%M", "%H:%M:%S", "%I%p", "%I:%M%p", "%I:%M:%S%p"].into_iter();
+    let time = formats.find_map(|format| Time::strptime(format, text).ok());
     let time = time.ok_or(FORMAT_ADVICE)?;
     // An hour with two digits is on the 24-hour clock.
     if text.find(':') == Some(1) && !text.ends_with('m') && time.hour() > 0 {

@@ -105,7 +105,7 @@ pub(crate) async fn open_for_sending(
     trust.warn_if_short(output);
     let saved = saved_bundle(trust, outbox)?;
     let pin = match (&saved, trust.fingerprint) {
-        (_, Some(given)) => given,
+        (_, Some(fingerprint)) => fingerprint,
         (Some(opened), None) => Fingerprint::of(*opened.election.genesis()),
         (None, None) => {
             return Err(Failure::new(Exit::Usage, "no election to report to")
@@ -212,7 +212,7 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
         Trouble::Unreachable(_) | Trouble::TimedOut => false,
         Trouble::Unavailable(_) | Trouble::Busy(_) | Trouble::Misbehaved(_) => true,
     });
-    let (what, now) = if awaits_init(error) {
+    let (what, advice) = if awaits_init(error) {
         (format!("cannot {action}: {NOT_STARTED}"), START_ADVICE)
     } else if is_reachable {
         (
@@ -230,7 +230,7 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
         .map(|(address, node_error)| format!("{address}: {node_error}"));
     Failure::new(Exit::NoAnswer, what)
         .why_each(causes)
-        .advise(now)
+        .advise(advice)
 }
 
 /// The failure if a node refuses figures that are under embargo.

@@ -50,8 +50,8 @@ pub(crate) fn failure(warning: &Warning, wording: &Wording) -> Failure {
 fn sentence(warning: &Warning, wording: &Wording) -> String {
     let (text, time) = (&warning.text, UnixSeconds::new(warning.time));
     if warning.is(Code::BeforePlannedTime) {
-        let planned = wording.time(time);
-        format!("this is EARLY: the release is planned for {planned}")
+        let planned_time = wording.time(time);
+        format!("this is EARLY: the release is planned for {planned_time}")
     } else if warning.is(Code::Refused) {
         format!("the nodes will refuse this: {text}")
     } else if warning.is(Code::BreaksRule) && !warning.findings.is_empty() {

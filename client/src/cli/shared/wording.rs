@@ -13,7 +13,7 @@ use note::UnixSeconds;
 use super::{Network, calendar, time};
 
 /// How long a command waits for the time zone. A node that does not respond must not delay it for longer.
-const ZONE_DEADLINE: Duration = Duration::from_secs(2);
+const ZONE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How to write ids and moments. Without a name it writes the id, and without a zone UTC.
 #[derive(Debug, Clone, Default)]
@@ -35,9 +35,9 @@ impl Wording {
 
     /// For a screen, with the names of the candidates, contests and columns of these rules.
     pub(crate) fn from_rules(rules: &Rules) -> Self {
-        let groups = rules.parts().flat_map(|part| {
-            let groups = part.groups().iter();
-            groups.map(|group| part.whole_group(&group.id))
+        let groups = rules.parts().flat_map(|contest_rules| {
+            let groups = contest_rules.groups().iter();
+            groups.map(|group| contest_rules.whole_group(&group.id))
         });
         let contests = rules.parts().filter_map(Rules::contest);
         let rows = groups.chain(contests.map(|contest| contest.id.row()));
@@ -59,16 +59,16 @@ impl Wording {
         mut self,
         rows: impl IntoIterator<Item = (&'r String, &'r String)>,
     ) -> Self {
-        let named = rows.into_iter().filter(|(_, name)| !name.is_empty());
+        let named_rows = rows.into_iter().filter(|(_, name)| !name.is_empty());
         self.rows
-            .extend(named.map(|(id, name)| (id.clone(), name.clone())));
+            .extend(named_rows.map(|(id, name)| (id.clone(), name.clone())));
         self
     }
 
     /// Asks the nodes for the election's time zone.
     pub(crate) async fn with_zone_of(mut self, network: &Network) -> Self {
         let request = async { network.desks().ok()?.time_zone().await };
-        let name = tokio::time::timeout(ZONE_DEADLINE, Box::pin(request)).await;
+        let name = tokio::time::timeout(ZONE_TIMEOUT, Box::pin(request)).await;
         self.zone = name.ok().flatten().and_then(|it| calendar::zone(&it).ok());
         self
     }
@@ -133,8 +133,8 @@ mod tests {
         assert_eq!(wording.cell("biden final"), "Joe Biden, final alignment");
         assert_eq!(wording.cell("attendees"), "people present");
         assert_eq!(wording.cell("later extra"), "later, extra");
-        let named = wording.with_names("the award: biden 2, yang, bidens 1");
-        assert_eq!(named, "the award: Joe Biden 2, Andrew Yang, bidens 1");
+        let named_rows = wording.with_names("the award: biden 2, yang, bidens 1");
+        assert_eq!(named_rows, "the award: Joe Biden 2, Andrew Yang, bidens 1");
     }
 
     #[test]

@@ -10,12 +10,12 @@ use super::{Exit, OrFail as _, Outcome, files};
 
 pub(crate) fn roster(path: &Path) -> Outcome<Roster> {
     files::read_lines(path, names::roster)
-        .and_then(|read| read.or_fail(Exit::Usage, "the roster cannot be read"))
+        .and_then(|parsed| parsed.or_fail(Exit::Usage, "the roster cannot be read"))
         .map_err(|failure| ExpectedFileKind::Roster.or_other(path, failure))
 }
 
 pub(crate) fn rules(path: &Path) -> Outcome<Rules> {
     files::read_lines(path, names::rules)
-        .and_then(|read| read.or_fail(Exit::Usage, "the rules cannot be read"))
+        .and_then(|parsed| parsed.or_fail(Exit::Usage, "the rules cannot be read"))
         .map_err(|failure| ExpectedFileKind::Rules.or_other(path, failure))
 }

@@ -5,7 +5,7 @@
 pub(super) const BLOCK: usize = 512;
 
 /// Two empty blocks end the file.
-pub(super) const END: [u8; 2 * BLOCK] = [0; 2 * BLOCK];
+pub(super) const TRAILER: [u8; 2 * BLOCK] = [0; 2 * BLOCK];
 
 /// The longest name of a file, in bytes; the longest path of a tile has under 40.
 const MAX_NAME_BYTES: usize = 99;
@@ -21,9 +21,13 @@ pub(super) fn header(name: &str, size: u64) -> Option<Vec<u8>> {
     if name.len() > MAX_NAME_BYTES || size > MAX_SIZE {
         return None;
     }
-    let unsummed = block(name, size, BLANK_CHECKSUM);
-    let sum: u32 = unsummed.iter().map(|byte| u32::from(*byte)).sum();
-    Some(block(name, size, format!("{sum:06o}\0 ").as_bytes()))
+    let blank_header = build_header(name, size, BLANK_CHECKSUM);
+    let checksum: u32 = blank_header.iter().map(|byte| u32::from(*byte)).sum();
+    Some(build_header(
+        name,
+        size,
+        format!("{checksum:06o}\0 ").as_bytes(),
+    ))
 }
 
 /// A whole archive of texts, in memory; `None` if a name does not fit.
@@ -35,7 +39,7 @@ pub fn archive(texts: &[(String, String)]) -> Option<Vec<u8>> {
         archive.extend(text.as_bytes());
         archive.resize(archive.len().saturating_add(padding(size)), 0);
     }
-    archive.extend(END);
+    archive.extend(TRAILER);
     Some(archive)
 }
 
@@ -46,7 +50,7 @@ pub(super) fn padding(size: u64) -> usize {
 }
 
 /// The size in a header; `None` if it is not the header that [`header`] makes for this name.
-pub(super) fn size_of(block: &[u8], name: &str) -> Option<u64> {
+pub(super) fn parse_size(block: &[u8], name: &str) -> Option<u64> {
     let digits = std::str::from_utf8(block.get(SIZE_FIELD)?).ok()?;
     let size = u64::from_str_radix(digits, 8).ok()?;
     (header(name, size)? == block).then_some(size)
@@ -55,7 +59,7 @@ pub(super) fn size_of(block: &[u8], name: &str) -> Option<u64> {
 /// Where the digits of the size are.
 const SIZE_FIELD: std::ops::Range<usize> = 124..135;
 
-fn block(name: &str, size: u64, sum: &[u8]) -> Vec<u8> {
+fn build_header(name: &str, size: u64, checksum: &[u8]) -> Vec<u8> {
     let mut block = Vec::with_capacity(BLOCK);
     let mut end = 0_usize;
     let size = format!("{size:011o}");
@@ -66,7 +70,7 @@ fn block(name: &str, size: u64, sum: &[u8]) -> Vec<u8> {
         (b"0000000", 8), // group
         (size.as_bytes(), 12),
         (b"00000000000", 12), // time
-        (sum, 8),
+        (checksum, 8),
         (b"0", 1),  // an ordinary file
         (b"", 100), // a link's target
         (b"ustar", 6),
@@ -101,12 +105,12 @@ mod tests {
     #[test]
     fn a_size_is_read_only_from_the_very_header_that_states_it() {
         let block = header("tile/0/000", 8192).unwrap();
-        assert_eq!(size_of(&block, "tile/0/000"), Some(8192));
-        assert_eq!(size_of(&block, "tile/0/001"), None);
+        assert_eq!(parse_size(&block, "tile/0/000"), Some(8192));
+        assert_eq!(parse_size(&block, "tile/0/001"), None);
         for bit in 0..BLOCK * 8 {
             let mut flipped = block.clone();
             flipped[bit / 8] ^= 1 << (bit % 8);
-            assert_eq!(size_of(&flipped, "tile/0/000"), None, "bit {bit}");
+            assert_eq!(parse_size(&flipped, "tile/0/000"), None, "bit {bit}");
         }
     }
 

@@ -110,10 +110,10 @@ impl Inventory {
                 inventory.files.push(parse_item(item)?);
             }
         }
-        let ascending = inventory
+        let is_sorted = inventory
             .files
             .is_sorted_by(|one, next| one.path < next.path);
-        (ascending && inventory.text() == text).then_some(inventory)
+        (is_sorted && inventory.text() == text).then_some(inventory)
     }
 
     /// The bytes of all files together.
@@ -137,7 +137,7 @@ impl<'t> Lines<'t> {
 fn parse_item(text: &str) -> Option<Item> {
     let (bytes, rest) = text.split_once(' ')?;
     let (hash, path) = rest.split_once(' ')?;
-    stays_inside(path).then_some(())?;
+    is_safe_path(path).then_some(())?;
     Some(Item {
         path: path.to_owned(),
         bytes: parse_decimal(bytes)?,
@@ -146,11 +146,11 @@ fn parse_item(text: &str) -> Option<Item> {
 }
 
 /// Whether a path leads to a file below the folder into which it is unpacked, wherever that folder is.
-pub(super) fn stays_inside(path: &str) -> bool {
+pub(super) fn is_safe_path(path: &str) -> bool {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
-    let part =
+    let is_safe =
         |part: &str| !part.is_empty() && !part.starts_with('.') && part.bytes().all(is_plain);
-    path != INVENTORY && path.split('/').all(part)
+    path != INVENTORY && path.split('/').all(is_safe)
 }
 
 #[cfg(test)]
@@ -198,7 +198,7 @@ mod tests {
     #[test]
     fn no_path_leads_out_of_the_folder() {
         for path in ["a", "tile/0/x001/234.p/5", "bundle/policy.final.txt"] {
-            assert!(stays_inside(path), "{path}");
+            assert!(is_safe_path(path), "{path}");
         }
         for path in [
             "",
@@ -213,7 +213,7 @@ mod tests {
             "ä",
             "inventory",
         ] {
-            assert!(!stays_inside(path), "{path}");
+            assert!(!is_safe_path(path), "{path}");
         }
     }
 

@@ -51,7 +51,7 @@ pub struct DiskError {
 }
 
 /// Adds the operation and the path to an error.
-fn disk<T>(action: &'static str, path: &Path, result: io::Result<T>) -> Result<T, DiskError> {
+fn with_path<T>(action: &'static str, path: &Path, result: io::Result<T>) -> Result<T, DiskError> {
     result.map_err(|source| DiskError {
         action,
         path: path.to_owned(),

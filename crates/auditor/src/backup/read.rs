@@ -13,7 +13,7 @@ use merkle::sha256;
 
 use super::frame::{self, BLOCK};
 use super::inventory::{INVENTORY, Inventory, Item};
-use super::{DiskError, disk};
+use super::{DiskError, with_path};
 
 /// The largest inventory: that of a hundred million leaves.
 const MAX_INVENTORY_BYTES: u64 = 128 << 20;
@@ -79,18 +79,18 @@ pub fn read(file: &Path, keep: Keep<'_>) -> Result<Inventory, ReadError> {
             Keep::Passing(folder) => drop(write_item(folder, item, &bytes)?),
             Keep::Durably(folder) => {
                 let written = write_item(folder, item, &bytes)?;
-                disk("sync", folder, written.sync_all())?;
+                with_path("sync", folder, written.sync_all())?;
             }
         }
     }
-    let end = reader.take(END, frame::END.len())?;
-    if end != frame::END {
-        return Err(damaged(END, Damage::Contents));
+    let trailer = reader.read_bytes(TRAILER_NAME, frame::TRAILER.len())?;
+    if trailer != frame::TRAILER {
+        return Err(damaged(TRAILER_NAME, Damage::Contents));
     }
-    let mut more = Vec::new();
-    let extra = (&mut reader.input).take(1).read_to_end(&mut more);
-    if disk("read", file, extra)? > 0 {
-        return Err(damaged(END, Damage::Longer));
+    let mut extra_bytes = Vec::new();
+    let extra = (&mut reader.input).take(1).read_to_end(&mut extra_bytes);
+    if with_path("read", file, extra)? > 0 {
+        return Err(damaged(TRAILER_NAME, Damage::Longer));
     }
     if let Keep::Durably(folder) = keep {
         sync_folders(folder)?;
@@ -104,15 +104,15 @@ pub fn read_inventory(file: &Path) -> Result<Inventory, ReadError> {
 }
 
 /// The name of the last two blocks in errors.
-const END: &str = "end";
+const TRAILER_NAME: &str = "end";
 
 /// The first bytes of a file that was compressed with gzip.
-const GZIP: &[u8] = &[0x1f, 0x8b];
+const GZIP_MAGIC: &[u8] = &[0x1f, 0x8b];
 
 /// The bytes that were saved, decompressed if necessary.
 fn decompress(file: File) -> io::Result<Box<dyn Read>> {
     let mut input = BufReader::with_capacity(1 << 20, file);
-    if input.fill_buf()?.starts_with(GZIP) {
+    if input.fill_buf()?.starts_with(GZIP_MAGIC) {
         let decoder = MultiGzDecoder::new(input);
         return Ok(Box::new(BufReader::with_capacity(1 << 20, decoder)));
     }
@@ -126,8 +126,8 @@ struct Reader<'p> {
 
 impl<'p> Reader<'p> {
     fn open(file: &'p Path) -> Result<Self, ReadError> {
-        let opened = disk("open", file, File::open(file))?;
-        let input = disk("read", file, decompress(opened))?;
+        let opened = with_path("open", file, File::open(file))?;
+        let input = with_path("read", file, decompress(opened))?;
         Ok(Self { input, file })
     }
 
@@ -156,36 +156,36 @@ impl<'p> Reader<'p> {
     }
 
     /// The size in the next header, which must be the header of this part.
-    fn header(&mut self, part: &str, size: Option<u64>) -> Result<u64, ReadError> {
-        let block = self.take(part, BLOCK)?;
-        frame::size_of(&block, part)
+    fn header(&mut self, name: &str, size: Option<u64>) -> Result<u64, ReadError> {
+        let block = self.read_bytes(name, BLOCK)?;
+        frame::parse_size(&block, name)
             .filter(|stored| size.is_none_or(|size| size == *stored))
-            .ok_or_else(|| damaged(part, Damage::Header))
+            .ok_or_else(|| damaged(name, Damage::Header))
     }
 
-    fn contents(&mut self, part: &str, size: u64) -> Result<Vec<u8>, ReadError> {
-        let bytes = self.take(part, usize::try_from(size).unwrap_or(usize::MAX))?;
-        let padding = self.take(part, frame::padding(size))?;
+    fn contents(&mut self, name: &str, size: u64) -> Result<Vec<u8>, ReadError> {
+        let bytes = self.read_bytes(name, usize::try_from(size).unwrap_or(usize::MAX))?;
+        let padding = self.read_bytes(name, frame::padding(size))?;
         if padding.iter().any(|byte| *byte != 0) {
-            return Err(damaged(part, Damage::Padding));
+            return Err(damaged(name, Damage::Padding));
         }
         Ok(bytes)
     }
 
-    fn take(&mut self, part: &str, length: usize) -> Result<Vec<u8>, ReadError> {
+    fn read_bytes(&mut self, name: &str, length: usize) -> Result<Vec<u8>, ReadError> {
         let mut bytes = Vec::new();
         let limit = u64::try_from(length).unwrap_or(u64::MAX);
         let length_read = (&mut self.input).take(limit).read_to_end(&mut bytes);
         // In a compressed backup, the decoder reports damage and an early end.
         match length_read.as_ref().map_err(io::Error::kind) {
-            Err(io::ErrorKind::UnexpectedEof) => return Err(damaged(part, Damage::Cut)),
+            Err(io::ErrorKind::UnexpectedEof) => return Err(damaged(name, Damage::Cut)),
             Err(io::ErrorKind::InvalidInput | io::ErrorKind::InvalidData) => {
-                return Err(damaged(part, Damage::Contents));
+                return Err(damaged(name, Damage::Contents));
             }
             Ok(_) | Err(_) => {}
         }
-        if disk("read", self.file, length_read)? < length {
-            return Err(damaged(part, Damage::Cut));
+        if with_path("read", self.file, length_read)? < length {
+            return Err(damaged(name, Damage::Cut));
         }
         Ok(bytes)
     }
@@ -194,24 +194,24 @@ impl<'p> Reader<'p> {
 fn write_item(folder: &Path, item: &Item, bytes: &[u8]) -> Result<File, ReadError> {
     let path = folder.join(&item.path);
     if let Some(parent) = path.parent() {
-        disk("make", parent, std::fs::create_dir_all(parent))?;
+        with_path("make", parent, std::fs::create_dir_all(parent))?;
     }
-    let mut file = disk("make", &path, File::create(&path))?;
-    disk("write", &path, file.write_all(bytes))?;
+    let mut file = with_path("make", &path, File::create(&path))?;
+    with_path("write", &path, file.write_all(bytes))?;
     Ok(file)
 }
 
 /// Makes the names in a folder and in all folders below it durable.
 fn sync_folders(folder: &Path) -> Result<(), ReadError> {
-    disk("sync", folder, Directory::open(folder))?;
-    disk(
+    with_path("sync", folder, Directory::open(folder))?;
+    with_path(
         "sync",
         folder,
         File::open(folder).and_then(|it| it.sync_all()),
     )?;
-    let entries = disk("list", folder, std::fs::read_dir(folder))?;
+    let entries = with_path("list", folder, std::fs::read_dir(folder))?;
     for entry in entries {
-        let path = disk("list", folder, entry)?.path();
+        let path = with_path("list", folder, entry)?.path();
         if path.is_dir() {
             sync_folders(&path)?;
         }
@@ -219,9 +219,9 @@ fn sync_folders(folder: &Path) -> Result<(), ReadError> {
     Ok(())
 }
 
-fn damaged(part: &str, damage: Damage) -> ReadError {
+fn damaged(name: &str, damage: Damage) -> ReadError {
     ReadError::Damaged {
-        part: format!("`{part}`"),
+        part: format!("`{name}`"),
         damage,
     }
 }

@@ -12,9 +12,9 @@ use note::UnixSeconds;
 use receipt::Election;
 
 use super::frame;
-use super::inventory::{INVENTORY, Inventory, Item, stays_inside};
+use super::inventory::{INVENTORY, Inventory, Item, is_safe_path};
 use super::read::{Keep, ReadError, read};
-use super::{DiskError, disk};
+use super::{DiskError, with_path};
 use crate::log::verify::Endorsed;
 
 /// The facts about the folder's checkpoint.
@@ -53,23 +53,23 @@ pub fn write(folder: &Path, file: &Path, facts: &Facts<'_>) -> Result<Inventory,
         return Err(WriteError::Exists(file.to_owned()));
     }
     let inventory = build_inventory(folder, facts)?;
-    let mut unfinished = file.to_owned().into_os_string();
-    unfinished.push(TEMPORARY);
-    let unfinished = PathBuf::from(unfinished);
+    let mut temp_file = file.to_owned().into_os_string();
+    temp_file.push(TEMPORARY);
+    let temp_file = PathBuf::from(temp_file);
     let has_embargo = facts.election.latest().rules().embargo().is_some();
     let mode = if has_embargo { 0o640 } else { 0o666 };
-    let packed = pack(folder, &unfinished, mode, &inventory).and_then(|()| {
-        read(&unfinished, Keep::Nothing).map_err(WriteError::ReadBack)?;
+    let result = pack(folder, &temp_file, mode, &inventory).and_then(|()| {
+        read(&temp_file, Keep::Nothing).map_err(WriteError::ReadBack)?;
         // The file is complete, synced and read back, so it can get its name.
-        disk("rename", &unfinished, std::fs::rename(&unfinished, file))?;
+        with_path("rename", &temp_file, std::fs::rename(&temp_file, file))?;
         let parent = folder_of(file);
         let synced = File::open(parent).and_then(|it| it.sync_all());
-        Ok(disk("sync", parent, synced)?)
+        Ok(with_path("sync", parent, synced)?)
     });
-    if packed.is_err() {
-        let _ = std::fs::remove_file(&unfinished);
+    if result.is_err() {
+        let _ = std::fs::remove_file(&temp_file);
     }
-    packed.map(|()| inventory)
+    result.map(|()| inventory)
 }
 
 fn build_inventory(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteError> {
@@ -78,8 +78,8 @@ fn build_inventory(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteE
     paths.sort();
     let mut files = Vec::with_capacity(paths.len());
     for path in paths {
-        let from = folder.join(&path);
-        let bytes = disk("read", &from, std::fs::read(&from))?;
+        let source = folder.join(&path);
+        let bytes = with_path("read", &source, std::fs::read(&source))?;
         files.push(Item {
             bytes: u64::try_from(bytes.len()).unwrap_or(u64::MAX),
             hash: sha256(&bytes),
@@ -109,18 +109,18 @@ fn build_inventory(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteE
 /// The paths of all files below a folder.
 fn list_files(root: &Path, prefix: &str, paths: &mut Vec<String>) -> Result<(), WriteError> {
     let folder = root.join(prefix);
-    let entries = disk("list", &folder, std::fs::read_dir(&folder))?;
+    let entries = with_path("list", &folder, std::fs::read_dir(&folder))?;
     for entry in entries {
-        let entry = disk("list", &folder, entry)?;
+        let entry = with_path("list", &folder, entry)?;
         let name = entry.file_name().to_string_lossy().into_owned();
         let path = match prefix {
             "" => name,
             prefix => format!("{prefix}/{name}"),
         };
-        if !stays_inside(&path) {
+        if !is_safe_path(&path) {
             return Err(WriteError::Foreign(path));
         }
-        if disk("look at", &folder, entry.file_type())?.is_dir() {
+        if with_path("look at", &folder, entry.file_type())?.is_dir() {
             list_files(root, &path, paths)?;
         } else {
             paths.push(path);
@@ -129,30 +129,35 @@ fn list_files(root: &Path, prefix: &str, paths: &mut Vec<String>) -> Result<(), 
     Ok(())
 }
 
-fn pack(folder: &Path, to: &Path, mode: u32, inventory: &Inventory) -> Result<(), WriteError> {
+fn pack(folder: &Path, target: &Path, mode: u32, inventory: &Inventory) -> Result<(), WriteError> {
     let opened = OpenOptions::new()
         .write(true)
         .create(true)
         .truncate(true)
         .mode(mode)
-        .open(to);
-    let mut out = BufWriter::new(disk("make", to, opened)?);
-    let mut put = |path: &str, bytes: &[u8]| -> Result<(), WriteError> {
+        .open(target);
+    let mut writer = BufWriter::new(with_path("make", target, opened)?);
+    let mut append = |path: &str, bytes: &[u8]| -> Result<(), WriteError> {
         let size = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
         let header = frame::header(path, size).ok_or_else(|| WriteError::Foreign(path.into()))?;
-        let zeros = frame::END.get(..frame::padding(size)).unwrap_or_default();
-        for part in [&header, bytes, zeros] {
-            disk("write", to, out.write_all(part))?;
+        let zeros = frame::TRAILER
+            .get(..frame::padding(size))
+            .unwrap_or_default();
+        for chunk in [&header, bytes, zeros] {
+            with_path("write", target, writer.write_all(chunk))?;
         }
         Ok(())
     };
-    put(INVENTORY, inventory.text().as_bytes())?;
+    append(INVENTORY, inventory.text().as_bytes())?;
     for item in &inventory.files {
-        let from = folder.join(&item.path);
-        put(&item.path, &disk("read", &from, std::fs::read(&from))?)?;
+        let source = folder.join(&item.path);
+        append(
+            &item.path,
+            &with_path("read", &source, std::fs::read(&source))?,
+        )?;
     }
-    disk("write", to, out.write_all(&frame::END))?;
-    let file = out.into_inner().map_err(io::IntoInnerError::into_error);
-    let file = disk("write", to, file)?;
-    Ok(disk("sync", to, file.sync_all())?)
+    with_path("write", target, writer.write_all(&frame::TRAILER))?;
+    let file = writer.into_inner().map_err(io::IntoInnerError::into_error);
+    let file = with_path("write", target, file)?;
+    Ok(with_path("sync", target, file.sync_all())?)
 }

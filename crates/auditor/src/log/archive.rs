@@ -163,16 +163,16 @@ impl Archive {
                 size: checkpoint.size,
             });
         }
-        let mut grown = None;
+        let mut new_tree = None;
         for leftovers in [Leftovers::Reuse, Leftovers::Refetch] {
             let tree = self.fetch(source, checkpoint.size, leftovers).await?;
             if tree.root_at(checkpoint.size) == Some(checkpoint.root) {
-                grown = Some(tree);
+                new_tree = Some(tree);
                 break;
             }
         }
-        let Some(tree) = grown else {
-            return Err(self.mismatch(signed));
+        let Some(tree) = new_tree else {
+            return Err(self.mismatch_error(signed));
         };
         self.write_tiles(&tree, from)?;
         self.folder.write(CHECKPOINT, &bytes)?;
@@ -187,7 +187,7 @@ impl Archive {
         let checkpoint = theirs.checkpoint();
         match self.tree.root_at(checkpoint.size) {
             Some(root) if root == checkpoint.root => Ok(()),
-            Some(_) | None => Err(self.mismatch(theirs.clone())),
+            Some(_) | None => Err(self.mismatch_error(theirs.clone())),
         }
     }
 
@@ -203,7 +203,7 @@ impl Archive {
         }
     }
 
-    fn mismatch(&self, theirs: SignedCheckpoint) -> ArchiveError {
+    fn mismatch_error(&self, theirs: SignedCheckpoint) -> ArchiveError {
         match &self.checkpoint {
             Some(ours) => ArchiveError::Forked(Box::new(Fork {
                 root: self.tree.root_at(theirs.checkpoint().size),
@@ -224,13 +224,13 @@ impl Archive {
         leftovers: Leftovers,
     ) -> Result<Hashes, ArchiveError> {
         let mut tree = self.tree.clone();
-        let known = tree.size().get();
-        let full = known / u64::from(TILE_WIDTH);
+        let known_leaves = tree.size().get();
+        let full_bundles = known_leaves / u64::from(TILE_WIDTH);
         for bundle in EntryBundle::all_of(size) {
-            if bundle.index < full {
+            if bundle.index < full_bundles {
                 continue;
             }
-            let entries = match self.leftover(&bundle, leftovers) {
+            let entries = match self.reusable_entries(&bundle, leftovers) {
                 Some(entries) => entries,
                 None => self.download(source, &bundle).await?,
             };
@@ -238,7 +238,7 @@ impl Archive {
                 let hash = leaf_hash(&entry);
                 // The folder's last file of leaves may be partial, so the new one begins with known
                 // leaves. Their hashes in the tree are ours, so the root would not show a difference.
-                if index >= known {
+                if index >= known_leaves {
                     tree.push(hash);
                 } else if tree.leaf(index) != Some(*hash.as_hash()) {
                     return Ok(Hashes::new());
@@ -249,11 +249,13 @@ impl Archive {
     }
 
     /// Leaves that an interrupted run has written.
-    fn leftover(&self, bundle: &EntryBundle, leftovers: Leftovers) -> Option<Vec<Vec<u8>>> {
-        let usable = leftovers == Leftovers::Reuse
+    fn reusable_entries(&self, bundle: &EntryBundle, leftovers: Leftovers) -> Option<Vec<Vec<u8>>> {
+        let is_usable = leftovers == Leftovers::Reuse
             && bundle.width == TILE_WIDTH
             && self.folder.has(&bundle.path());
-        usable.then(|| self.folder.entries(bundle).ok()).flatten()
+        is_usable
+            .then(|| self.folder.entries(bundle).ok())
+            .flatten()
     }
 
     async fn download(
@@ -269,9 +271,9 @@ impl Archive {
         Ok(entries)
     }
 
-    fn write_tiles(&self, tree: &Hashes, from: TreeSize) -> io::Result<()> {
+    fn write_tiles(&self, tree: &Hashes, old_size: TreeSize) -> io::Result<()> {
         for tile in Tile::all_of(tree.size()) {
-            if tile.fits(from) && self.folder.has(&tile.path()) {
+            if tile.fits(old_size) && self.folder.has(&tile.path()) {
                 continue;
             }
             let hashes = tree.tile(&tile).unwrap_or_default();
@@ -280,19 +282,19 @@ impl Archive {
         Ok(())
     }
 
-    /// Removes partial files that were replaced by full ones since the tree had `old` leaves. Until then,
+    /// Removes partial files that were replaced by full ones since the tree had `old_size` leaves. Until then,
     /// readers with an earlier checkpoint fetch them. If removing fails, they do no harm.
-    fn remove_partial_files(&self, old: TreeSize, new: TreeSize) {
-        let tiles = Tile::all_of(new)
+    fn remove_partial_files(&self, old_size: TreeSize, new_size: TreeSize) {
+        let tiles = Tile::all_of(new_size)
             .into_iter()
-            .filter(|tile| tile.width == TILE_WIDTH && !tile.fits(old))
+            .filter(|tile| tile.width == TILE_WIDTH && !tile.fits(old_size))
             .map(|tile| tile.path());
-        let bundles = EntryBundle::all_of(new)
+        let bundles = EntryBundle::all_of(new_size)
             .into_iter()
-            .filter(|bundle| bundle.width == TILE_WIDTH && !bundle.fits(old))
+            .filter(|bundle| bundle.width == TILE_WIDTH && !bundle.fits(old_size))
             .map(|bundle| bundle.path());
-        for full in tiles.chain(bundles) {
-            let partial = self.folder.path().join(format!("{full}.p"));
+        for full_path in tiles.chain(bundles) {
+            let partial = self.folder.path().join(format!("{full_path}.p"));
             let _ = std::fs::remove_dir_all(partial);
         }
     }
@@ -313,8 +315,8 @@ impl Archive {
         let Some(signed) = &self.checkpoint else {
             return Ok(());
         };
-        let mut packed = bundle.clone();
-        for bundled in &mut packed.manifests {
+        let mut copy = bundle.clone();
+        for bundled in &mut copy.manifests {
             let version = election.version_of(&bundled.note.text_hash());
             let leaf = version.and_then(receipt::Version::leaf);
             let Some(leaf) = leaf.filter(|leaf| leaf.get() < self.tree.size().get()) else {
@@ -326,10 +328,9 @@ impl Archive {
             let note = bundled.note.bytes().to_vec();
             bundled.receipt = Some(self.receipt(note, leaf, signed)?);
         }
-        packed
-            .files
+        copy.files
             .retain(|_, file| Bundle::amendment_in(file).is_none());
-        bundle::write_folder(&packed, &self.folder.bundle())?;
+        bundle::write_folder(&copy, &self.folder.bundle())?;
         self.write_amendments(signed)?;
         let readme = super::readme::Readme::new(election, signed.checkpoint());
         self.folder.write("README.txt", readme.text().as_bytes())?;
@@ -404,9 +405,12 @@ pub(super) const EVIDENCE: &str = "evidence";
 /// can then verify that they contradict each other.
 pub fn write_evidence_of(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> {
     let (ours, theirs) = (fork.ours.checkpoint(), fork.theirs.checkpoint());
-    let mut short = theirs.root.to_hex();
-    short.truncate(8);
-    let file = format!("{EVIDENCE}/fork-{}-{}-{short}.txt", ours.size, theirs.size);
+    let mut root_prefix = theirs.root.to_hex();
+    root_prefix.truncate(8);
+    let file = format!(
+        "{EVIDENCE}/fork-{}-{}-{root_prefix}.txt",
+        ours.size, theirs.size
+    );
     let finding = match fork.root {
         Some(root) if ours.size == theirs.size => {
             let root = root.to_hex();

@@ -21,12 +21,12 @@ pub(super) const UNPROVEN: &str = "cannot be shown to be one log";
 
 /// The largest checkpoint in the folder, with or without its leaves.
 pub(super) fn newest(archive: &Archive) -> Result<Option<SignedCheckpoint>, FileError> {
-    let both = archive
+    let checkpoints = archive
         .folder()
         .checkpoint_in(FILE)?
         .into_iter()
         .chain(archive.checkpoint().cloned());
-    Ok(both.max_by_key(|signed| signed.checkpoint().size))
+    Ok(checkpoints.max_by_key(|signed| signed.checkpoint().size))
 }
 
 /// Compares the checkpoint of `source` with the folder's, and keeps the larger one.
@@ -57,10 +57,10 @@ pub(super) async fn compare(
     theirs: &SignedCheckpoint,
     sources: &[Source],
 ) -> Result<(), ArchiveError> {
-    let mut both = [ours.checkpoint(), theirs.checkpoint()];
-    let origins = both.map(|it| it.origin.clone());
-    both.sort_by_key(|it| it.size);
-    let [old, new] = both;
+    let mut checkpoints = [ours.checkpoint(), theirs.checkpoint()];
+    let origins = checkpoints.map(|it| it.origin.clone());
+    checkpoints.sort_by_key(|it| it.size);
+    let [old, new] = checkpoints;
     if old.origin != new.origin {
         let [ours, theirs] = origins;
         return Err(ArchiveError::Recovered { ours, theirs });
@@ -90,26 +90,33 @@ pub(super) async fn compare(
 
 /// The root that the tree of `new` had at the size of `old`, if the source proves it.
 async fn proven_root(source: &Source, old: &Checkpoint, new: &Checkpoint) -> Option<Hash> {
-    let proves =
+    let old_root_of =
         |proof: &ConsistencyProof, root| proof.old_root(old.size, new.size, root, &new.root);
-    let direct = source.consistency(old.size, new.size).await;
-    if let Some(root) = direct.ok().and_then(|it| proves(&it, &old.root).ok()) {
+    let answer = source.consistency(old.size, new.size).await;
+    if let Some(root) = answer.ok().and_then(|it| old_root_of(&it, &old.root).ok()) {
         return Some(root);
     }
     // At a power of two the proof leaves that root out, so the true proof of another log looks like a bad one. The
     // proof for one leaf less begins with the nodes that make up the root: two leaves, then their left siblings.
     let size = Some(old.size.get()).filter(|size| size.is_power_of_two() && *size > 2)?;
-    let smaller = TreeSize::new(size.saturating_sub(1));
-    let hashes = source.consistency(smaller, new.size).await.ok()?.hashes;
+    let smaller_size = TreeSize::new(size.saturating_sub(1));
+    let hashes = source
+        .consistency(smaller_size, new.size)
+        .await
+        .ok()?
+        .hashes;
     let levels = usize::try_from(size.ilog2()).ok()?;
-    let ([left, right, siblings @ ..], above) = hashes.split_at_checked(levels.checked_add(1)?)?
+    let ([left, right, siblings @ ..], upper_hashes) =
+        hashes.split_at_checked(levels.checked_add(1)?)?
     else {
         return None;
     };
     let siblings = siblings.iter();
-    let root = siblings.fold(node_hash(left, right), |below, it| node_hash(it, &below));
-    let hashes = above.to_vec();
-    proves(&ConsistencyProof { hashes }, &root).ok()
+    let root = siblings.fold(node_hash(left, right), |subtree, it| {
+        node_hash(it, &subtree)
+    });
+    let hashes = upper_hashes.to_vec();
+    old_root_of(&ConsistencyProof { hashes }, &root).ok()
 }
 
 /// Saves two checkpoints that no proof connects. There is one file for each checkpoint of the folder, so a source that
@@ -121,7 +128,7 @@ fn save_both(
 ) -> io::Result<PathBuf> {
     let file = format!("{EVIDENCE}/unproven-{}.txt", ours.checkpoint().size);
     let heading = format!("Two checkpoints, each with enough signatures, that {UNPROVEN}.\n");
-    let parts = [heading.into_bytes(), ours.to_bytes(), theirs.to_bytes()];
-    folder.write(&file, &parts.join(&b'\n'))?;
+    let chunks = [heading.into_bytes(), ours.to_bytes(), theirs.to_bytes()];
+    folder.write(&file, &chunks.join(&b'\n'))?;
     Ok(folder.path().join(file))
 }

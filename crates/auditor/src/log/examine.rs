@@ -22,7 +22,7 @@ const FILES_PER_THREAD: usize = 4;
 const KEYS_PER_BATCH: usize = 64;
 
 /// Examines all files of the tree, and passes the leaves of each file to `apply`, in order.
-pub(super) fn in_order<E: From<FileError> + Send>(
+pub(super) fn examine_in_order<E: From<FileError> + Send>(
     folder: &Folder,
     tree: &Hashes,
     keys: &KnownKeys,
@@ -39,11 +39,11 @@ pub(super) fn in_order<E: From<FileError> + Send>(
     let mut examined = examine(batches.next());
     while !examined.is_empty() {
         let batch = batches.next();
-        let (applied, next) = rayon::join(
+        let (result, next) = rayon::join(
             || examined.into_iter().try_for_each(|leaves| apply(leaves?)),
             || examine(batch),
         );
-        applied?;
+        result?;
         examined = next;
     }
     Ok(())
@@ -74,19 +74,19 @@ fn examine_file(
 
 /// The keys of every version, people's and the roll's, examined on all threads.
 pub(super) fn known_keys(election: &Election) -> Arc<KnownKeys> {
-    let mut people = Vec::new();
-    let mut texts = BTreeSet::new();
+    let mut people_keys = Vec::new();
+    let mut key_texts = BTreeSet::new();
     for version in election.versions() {
         let keys = version.manifest().keys.iter();
-        people.extend(keys.map(|person| person.key.to_string()));
-        texts.extend(version.roll().keys().map(|(_, _, vkey)| vkey));
+        people_keys.extend(keys.map(|person| person.key.to_string()));
+        key_texts.extend(version.roll().keys().map(|(_, _, vkey)| vkey));
     }
-    texts.extend(people.iter().map(String::as_str));
-    let texts: Vec<_> = texts.into_iter().collect();
-    let batches = texts.par_chunks(KEYS_PER_BATCH);
+    key_texts.extend(people_keys.iter().map(String::as_str));
+    let key_texts: Vec<_> = key_texts.into_iter().collect();
+    let batches = key_texts.par_chunks(KEYS_PER_BATCH);
     let examined = batches.map(KnownKeys::examined);
-    Arc::new(examined.reduce(KnownKeys::none, |mut known, others| {
-        known.join(&others);
+    Arc::new(examined.reduce(KnownKeys::none, |mut known, batch_keys| {
+        known.join(&batch_keys);
         known
     }))
 }

@@ -25,13 +25,13 @@ pub async fn fetch_log(connections: &Connections, node: usize) -> Result<Vec<Vec
                 "entries from another place than requested".to_owned(),
             ));
         }
-        let before = entries.len();
+        let old_count = entries.len();
         entries.extend(page.entries.iter().map(|entry| entry.to_vec()));
         let count = u64::try_from(entries.len()).unwrap_or(u64::MAX);
         if count >= page.tree_size {
             return Ok(entries);
         }
-        if entries.len() == before {
+        if entries.len() == old_count {
             return Err(Trouble::Misbehaved(
                 "it stops before the end of its log".to_owned(),
             ));

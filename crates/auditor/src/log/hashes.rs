@@ -66,10 +66,10 @@ impl Hashes {
 
     /// The hashes of a tile; `None` unless the tree has them all.
     pub fn tile(&self, tile: &Tile) -> Option<&[Hash]> {
-        let first = tile.index.checked_mul(u64::from(TILE_WIDTH))?;
-        let first = usize::try_from(first).ok()?;
-        let end = first.checked_add(usize::from(tile.width))?;
-        self.rows.get(usize::from(tile.level))?.get(first..end)
+        let start = tile.index.checked_mul(u64::from(TILE_WIDTH))?;
+        let start = usize::try_from(start).ok()?;
+        let end = start.checked_add(usize::from(tile.width))?;
+        self.rows.get(usize::from(tile.level))?.get(start..end)
     }
 }
 
@@ -77,20 +77,20 @@ impl Nodes for Hashes {
     type Error = NoNode;
 
     fn node(&self, level: u8, index: u64) -> Result<Hash, NoNode> {
-        let missing = NoNode { level, index };
+        let no_node = NoNode { level, index };
         if level.is_multiple_of(TILE_HEIGHT) {
             let row = self.rows.get(usize::from(level / TILE_HEIGHT));
-            let position = usize::try_from(index).map_err(|_| missing)?;
-            let found = row.and_then(|row| row.get(position));
-            return found.copied().ok_or(missing);
+            let position = usize::try_from(index).map_err(|_| no_node)?;
+            let hash = row.and_then(|row| row.get(position));
+            return hash.copied().ok_or(no_node);
         }
         // The next row that is kept is at most seven levels below.
-        let below = level.saturating_sub(1);
-        let left = index.checked_mul(2).ok_or(missing)?;
-        let right = left.checked_add(1).ok_or(missing)?;
+        let child_level = level.saturating_sub(1);
+        let left = index.checked_mul(2).ok_or(no_node)?;
+        let right = left.checked_add(1).ok_or(no_node)?;
         Ok(node_hash(
-            &self.node(below, left)?,
-            &self.node(below, right)?,
+            &self.node(child_level, left)?,
+            &self.node(child_level, right)?,
         ))
     }
 }

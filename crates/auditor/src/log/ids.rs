@@ -11,11 +11,11 @@ const ID_BYTES: usize = 16;
 
 /// The rows of `Table::SignerId`.
 #[derive(Debug, Default)]
-pub(super) struct Ids {
+pub(super) struct SubmissionIds {
     by_signer: BTreeMap<Vec<u8>, BTreeMap<[u8; ID_BYTES], u64>>,
 }
 
-impl Ids {
+impl SubmissionIds {
     /// Writes a row. Returns the row if it does not have this form.
     pub(super) fn put(&mut self, row: Row) -> Option<Row> {
         let Some((signer, id)) = row.key.split_last_chunk() else {
@@ -87,7 +87,7 @@ mod tests {
     /// For any prefix, the rows are those that an ordered map would read and show.
     #[test]
     fn it_shows_what_an_ordered_table_shows() {
-        let (mut ids, mut memory) = (Ids::default(), Memory::new());
+        let (mut ids, mut memory) = (SubmissionIds::default(), Memory::new());
         let signers: [&[u8]; 3] = [b"chair-1\0abcd", b"chair-10\0abcd", b"desk\0aaaa"];
         for (leaf, (signer, id)) in (0..).zip([(2, 1), (0, 9), (1, 5), (0, 3), (1, 4), (0, 9)]) {
             memory.write(row(signers[signer], id, Some(leaf)));
@@ -126,7 +126,7 @@ mod tests {
 
     #[test]
     fn a_row_of_another_form_is_given_back() {
-        let mut ids = Ids::default();
+        let mut ids = SubmissionIds::default();
         let mut odd = row(b"desk\0aaaa", 1, Some(1));
         odd.value = Some(vec![1].into());
         assert_eq!(ids.put(odd.clone()), Some(odd.clone()));

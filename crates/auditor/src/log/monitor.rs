@@ -204,14 +204,14 @@ impl Monitor {
         events: &mut Vec<Event>,
     ) -> Result<(), MonitorError> {
         let name = source.name();
-        let mut followed = self.archive.follow(source, &self.election).await;
-        if matches!(&followed, Err(ArchiveError::Source(trouble)) if trouble.embargo().is_some()) {
+        let mut outcome = self.archive.follow(source, &self.election).await;
+        if matches!(&outcome, Err(ArchiveError::Source(trouble)) if trouble.embargo().is_some()) {
             self.is_embargoed = true;
-            followed =
+            outcome =
                 embargoed::follow(&self.archive, source, &self.watched.sources, &self.election)
                     .await;
         }
-        let size = match followed {
+        let size = match outcome {
             Ok(Followed::Grown { from }) => {
                 if let Err(error) = self.archive.write_bundle(&self.bundle, &self.election) {
                     return self.report_error(name, error, events);
@@ -258,8 +258,8 @@ impl Monitor {
 
     fn is_open(&self, now: UnixSeconds) -> bool {
         let manifest = self.election.latest().manifest();
-        let hours = manifest.opens..manifest.closes;
-        hours.contains(&now) && self.night == NightPhase::Running
+        let open_hours = manifest.opens..manifest.closes;
+        open_hours.contains(&now) && self.night == NightPhase::Running
     }
 
     async fn poll_witness(
@@ -272,12 +272,12 @@ impl Monitor {
         };
         let source = witness.address().to_owned();
         let file = format!("{}/{CHECKPOINT}", origin_hash(&ours.checkpoint().origin));
-        let fetched = match witness.get(&file).await {
+        let answer = match witness.get(&file).await {
             Ok(Some(bytes)) => SignedCheckpoint::parse(&bytes).map_err(|error| error.to_string()),
             Ok(None) => Err("it has seen no checkpoint of this log".to_owned()),
             Err(node_error) => Err(node_error.to_string()),
         };
-        let signed = match fetched {
+        let signed = match answer {
             Ok(signed) if self.is_of_log(&signed) => signed,
             Ok(_) => {
                 let what = "no node of this log has signed its checkpoint".to_owned();
@@ -294,12 +294,12 @@ impl Monitor {
             events.push(Event::Withheld { source, size });
             return Ok(());
         }
-        let compared = if size > self.archive.tree().size() {
+        let result = if size > self.archive.tree().size() {
             embargoed::compare(self.archive.folder(), &ours, &signed, &self.watched.sources).await
         } else {
             self.archive.compare(&signed)
         };
-        match compared {
+        match result {
             Ok(()) => events.push(Event::Agrees { source, size }),
             Err(error) => self.report_error(source, error, events)?,
         }

@@ -23,21 +23,21 @@ pub fn open(
     let files = read_files(folder)?;
     let manifests = manifests(&files)?;
     let receipts = receipts(&files, &manifests, &tree)?;
-    let known: BTreeSet<Hash> = manifests
+    let named_hashes: BTreeSet<Hash> = manifests
         .iter()
         .flat_map(|(_, manifest)| bundle::places(manifest))
         .map(|(_, hash)| hash)
         .collect();
     for (name, bytes) in &files {
-        let other = !name.ends_with(NOTE) && !name.ends_with(RECEIPT);
-        if other && !known.contains(&sha256(bytes)) {
+        let is_data_file = !name.ends_with(NOTE) && !name.ends_with(RECEIPT);
+        if is_data_file && !named_hashes.contains(&sha256(bytes)) {
             let what = "no manifest names a file with this content";
             return Err(wrong_file(name, what).into());
         }
     }
-    let first = first_manifest(&manifests)
+    let first_note = first_manifest(&manifests)
         .ok_or_else(|| wrong_file("manifest-1.note", "there is no first manifest"))?;
-    let pin = fingerprint.unwrap_or_else(|| Fingerprint::of(first.text_hash()));
+    let pin = fingerprint.unwrap_or_else(|| Fingerprint::of(first_note.text_hash()));
     let bundle = Bundle::from_files(files.into_values());
     let election = Election::open(&with_leaf_indices(&bundle, &tree), pin)?;
     for (name, receipt) in &receipts {
@@ -70,22 +70,22 @@ fn checkpoint_tree(folder: &Folder) -> Result<Hashes, VerifyError> {
 /// here to show that a version is in force: the folder is opened to replay its leaves, and the replay
 /// shows whether the version was activated.
 fn with_leaf_indices(bundle: &Bundle, tree: &Hashes) -> Bundle {
-    let mut indexed = bundle.clone();
-    let mut unplaced: BTreeMap<Hash, &mut BundledManifest> = indexed
+    let mut copy = bundle.clone();
+    let mut by_leaf_hash: BTreeMap<Hash, &mut BundledManifest> = copy
         .manifests
         .iter_mut()
         .map(|bundled| (*bundled.note.leaf_hash().as_hash(), bundled))
         .collect();
     for index in 0..tree.size().get() {
-        if unplaced.is_empty() {
+        if by_leaf_hash.is_empty() {
             break;
         }
-        if let Some(bundled) = tree.leaf(index).and_then(|leaf| unplaced.remove(&leaf)) {
+        if let Some(bundled) = tree.leaf(index).and_then(|leaf| by_leaf_hash.remove(&leaf)) {
             bundled.leaf = Some(LeafIndex::new(index));
             bundled.receipt = None;
         }
     }
-    indexed
+    copy
 }
 
 /// The ending of the names of manifests.
@@ -142,7 +142,8 @@ fn receipts(
         let receipt =
             UnverifiedReceipt::parse(bytes).map_err(|error| wrong_file(name, error.to_string()))?;
         let checkpoint = receipt.checkpoint().checkpoint();
-        let of_this_log = tree.leaf(receipt.index().get()) == Some(*receipt.leaf_hash().as_hash())
+        let is_of_this_log = tree.leaf(receipt.index().get())
+            == Some(*receipt.leaf_hash().as_hash())
             && tree.root_at(checkpoint.size) == Some(checkpoint.root)
             && receipt
                 .proof()
@@ -153,16 +154,16 @@ fn receipts(
                     &checkpoint.root,
                 )
                 .is_ok();
-        if !of_this_log {
+        if !is_of_this_log {
             return Err(wrong_file(
                 name,
                 "it is not a receipt of a leaf of this log",
             ));
         }
         let note = name.replace(RECEIPT, NOTE);
-        let is_of_later_kind = manifests.iter().any(|(first, manifest)| {
+        let is_of_later_kind = manifests.iter().any(|(first_note, manifest)| {
             let election = &manifest.header.election;
-            UnknownKind::of(receipt.entry(), election, &first.text_hash()).is_some()
+            UnknownKind::of(receipt.entry(), election, &first_note.text_hash()).is_some()
         });
         let is_of_manifest = !is_of_later_kind && !Amend::begins(receipt.entry());
         if is_of_manifest && files.get(&note).map(Vec::as_slice) != Some(receipt.entry()) {
@@ -172,8 +173,8 @@ fn receipts(
         parsed.push((name.clone(), receipt));
     }
     // The first version must be leaf 0, with or without a receipt.
-    let first = first_manifest(manifests).map(|note| *note.leaf_hash().as_hash());
-    if first.is_some() && first != tree.leaf(0) {
+    let first_note = first_manifest(manifests).map(|note| *note.leaf_hash().as_hash());
+    if first_note.is_some() && first_note != tree.leaf(0) {
         return Err(wrong_file("manifest-1.note", "it is not leaf 0 of the log"));
     }
     Ok(parsed)

@@ -149,8 +149,8 @@ impl Source {
                 })
             }
             Self::Web(web) => match web.get("v1/manifests").await? {
-                Some(list) => web.bundle_of_a_node(&list).await,
-                None => web.bundle_of_a_folder().await,
+                Some(list) => web.fetch_node_bundle(&list).await,
+                None => web.fetch_folder_bundle().await,
             },
         }
     }
@@ -191,14 +191,14 @@ async fn fetch_pages(
 }
 
 impl Web {
-    /// A web server at this address. With `authority`, a PEM certificate, only servers whose certificate
+    /// A web server at this address. With `ca_pem`, a PEM certificate, only servers whose certificate
     /// it signed are accepted. Without it, this machine's trusted authorities decide.
-    pub fn open(address: &str, authority: Option<&[u8]>) -> Result<Web, BadWeb> {
+    pub fn open(address: &str, ca_pem: Option<&[u8]>) -> Result<Web, BadWeb> {
         let base = address.trim_end_matches('/').to_owned();
         if !base.starts_with("http://") && !base.starts_with("https://") {
             return Err(BadWeb::Address(address.to_owned()));
         }
-        let set_up = |source| BadWeb::SetUp {
+        let setup_error = |source| BadWeb::SetUp {
             address: base.clone(),
             source,
         };
@@ -207,11 +207,11 @@ impl Web {
             .timeout(PAGE_TIMEOUT)
             .redirect(reqwest::redirect::Policy::none())
             .no_proxy();
-        if let Some(pem) = authority {
-            let certificate = reqwest::Certificate::from_pem(pem).map_err(set_up)?;
+        if let Some(pem) = ca_pem {
+            let certificate = reqwest::Certificate::from_pem(pem).map_err(setup_error)?;
             builder = builder.tls_certs_only([certificate]);
         }
-        let client = builder.build().map_err(set_up)?;
+        let client = builder.build().map_err(setup_error)?;
         Ok(Web { base, client })
     }
 
@@ -246,12 +246,12 @@ impl Web {
     }
 
     async fn require(&self, file: &str) -> Result<Vec<u8>, Trouble> {
-        let found = self.get(file).await?;
-        found.ok_or_else(|| Trouble::Misbehaved(format!("it does not have `{file}`")))
+        let bytes = self.get(file).await?;
+        bytes.ok_or_else(|| Trouble::Misbehaved(format!("it does not have `{file}`")))
     }
 
     /// The bundle as a node serves it: versions by number, files by hash.
-    async fn bundle_of_a_node(&self, list: &[u8]) -> Result<Bundle, Trouble> {
+    async fn fetch_node_bundle(&self, list: &[u8]) -> Result<Bundle, Trouble> {
         let listed: Vec<ListedVersion> = serde_json::from_slice(list)
             .map_err(|error| Trouble::Misbehaved(format!("`v1/manifests`: {error}")))?;
         let mut bundle = Bundle::default();
@@ -287,19 +287,19 @@ impl Web {
     }
 
     /// The bundle as an archive has it: files by the names that [`bundle::write_folder`] gives.
-    async fn bundle_of_a_folder(&self) -> Result<Bundle, Trouble> {
+    async fn fetch_folder_bundle(&self) -> Result<Bundle, Trouble> {
         let mut files = Vec::new();
-        let mut known: Vec<Hash> = Vec::new();
+        let mut fetched_hashes: Vec<Hash> = Vec::new();
         for version in 1..=MAX_VERSIONS {
             let name = format!("{BUNDLE}/manifest-{version}.note");
             let Some(bytes) = self.get(&name).await? else {
                 break;
             };
             for (role, hash) in named_files(&manifest_note(&bytes)?) {
-                if known.contains(&hash) {
+                if fetched_hashes.contains(&hash) {
                     continue;
                 }
-                known.push(hash);
+                fetched_hashes.push(hash);
                 let file = bundle::file_name(role, version);
                 files.push(self.require(&format!("{BUNDLE}/{file}")).await?);
             }

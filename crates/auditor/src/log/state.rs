@@ -12,7 +12,7 @@ use merkle::{EntryBundle, Hash, Nodes as _, TILE_WIDTH, TreeSize, leaf_hash};
 
 use super::folder::Folder;
 use super::hashes::Hashes;
-use super::ids::Ids;
+use super::ids::SubmissionIds;
 
 /// Whether a state has the trails and moves of units. Every leaf adds some, and only the rules of an election with
 /// safeguards read them. Without them a view finds no history, no correction and no certification.
@@ -32,7 +32,7 @@ pub struct State<'f> {
     /// The index of a leaf, by the leaf's hash and by the hash of its text.
     by_hash: BTreeMap<[u8; 32], u64>,
     by_text: HashMap<[u8; 32], u64>,
-    ids: Ids,
+    ids: SubmissionIds,
     /// The offset of each leaf in its file, and its length.
     positions: Vec<(u32, u16)>,
     /// The leaves whose place is not known yet: those of the file that is being replayed, and the derived
@@ -54,7 +54,7 @@ impl<'f> State<'f> {
             tree,
             by_hash: BTreeMap::new(),
             by_text: HashMap::new(),
-            ids: Ids::default(),
+            ids: SubmissionIds::default(),
             positions: Vec::new(),
             pending: BTreeMap::new(),
             digest: None,
@@ -72,8 +72,8 @@ impl<'f> State<'f> {
             self.positions.push((offset, length));
             offset = offset.saturating_add(u32::from(length));
         }
-        let done = u64::try_from(self.positions.len()).unwrap_or(u64::MAX);
-        self.pending = self.pending.split_off(&done);
+        let leaf_count = u64::try_from(self.positions.len()).unwrap_or(u64::MAX);
+        self.pending = self.pending.split_off(&leaf_count);
     }
 
     fn leaf(&self, index: u64) -> Result<Option<Value>, Fault> {
@@ -182,10 +182,10 @@ impl Tables for State<'_> {
             });
         }
         if table == Table::LeafHash {
-            let first = std::array::from_fn(|position| prefix.get(position).copied().unwrap_or(0));
-            let later = self.by_hash.range::<[u8; 32], _>(first..);
-            let mut found = later.take_while(|(hash, _)| hash.starts_with(prefix));
-            flow = found.try_for_each(|(hash, index)| visit(hash, &index.to_be_bytes()));
+            let start = std::array::from_fn(|position| prefix.get(position).copied().unwrap_or(0));
+            let entries = self.by_hash.range::<[u8; 32], _>(start..);
+            let mut matches = entries.take_while(|(hash, _)| hash.starts_with(prefix));
+            flow = matches.try_for_each(|(hash, index)| visit(hash, &index.to_be_bytes()));
         }
         if flow.is_break() {
             return Ok(());

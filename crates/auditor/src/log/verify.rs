@@ -148,13 +148,13 @@ fn verify_with<R>(
     let endorsed = judge(&signed, election).map_err(|error| {
         // Under a version that the bundle lacks, other nodes may count.
         let mut files = EntryBundle::all_of(checkpoint.size).into_iter();
-        let is_old = files.any(|file| {
+        let is_outdated = files.any(|file| {
             let entries = folder.entries(&file).unwrap_or_default();
             entries
                 .iter()
                 .any(|entry| is_unknown_version(election, entry))
         });
-        if is_old {
+        if is_outdated {
             VerifyError::NewerBundle
         } else {
             error
@@ -198,47 +198,47 @@ pub struct Endorsed {
 /// Checks a checkpoint against the policies of the version that is in force at its size.
 pub fn judge(signed: &SignedCheckpoint, election: &Election) -> Result<Endorsed, VerifyError> {
     let checkpoint = signed.checkpoint();
-    let wrong = |what: String| VerifyError::from(FileError::wrong(CHECKPOINT, what));
+    let invalid = |what: String| VerifyError::from(FileError::wrong(CHECKPOINT, what));
     let version = election
         .in_force(&checkpoint.origin, checkpoint.size)
         .ok_or_else(|| {
-            wrong(format!(
+            invalid(format!(
                 "`{}` is not a log of this election",
                 checkpoint.origin
             ))
         })?;
-    let receipt = version.receipt_policy().evaluate(signed);
+    let receipt_check = version.receipt_policy().evaluate(signed);
     let final_policy = version.final_policy();
     let final_check = final_policy.map(|policy| policy.evaluate(signed));
     let failing = final_check
         .iter()
         .flat_map(|final_check| &final_check.failing);
-    if let Some(line) = receipt.failing.iter().chain(failing).next() {
-        return Err(wrong(format!(
+    if let Some(line) = receipt_check.failing.iter().chain(failing).next() {
+        return Err(invalid(format!(
             "the signature of `{}` does not verify",
             line.name
         )));
     }
-    if !receipt.met && !receipt.unknown.is_empty() {
+    if !receipt_check.met && !receipt_check.unknown.is_empty() {
         return Err(VerifyError::NewerBundle);
     }
-    if !receipt.met {
-        let count = receipt.witnesses.len();
-        return Err(wrong(format!(
+    if !receipt_check.met {
+        let count = receipt_check.witnesses.len();
+        return Err(invalid(format!(
             "only {count} of this election's nodes cosigned it, which is not a majority"
         )));
     }
-    let final_met = final_check
+    let is_final = final_check
         .as_ref()
         .is_some_and(|final_check| final_check.met);
-    let mut signers = receipt.witnesses;
+    let mut signers = receipt_check.witnesses;
     signers.extend(
         final_check
             .into_iter()
             .flat_map(|final_check| final_check.witnesses),
     );
     Ok(Endorsed {
-        level: if final_met {
+        level: if is_final {
             Level::Final
         } else {
             Level::Receipt
@@ -255,10 +255,10 @@ pub(super) fn read_tree(
     root: &Hash,
 ) -> Result<Hashes, VerifyError> {
     let mut tree = Hashes::new();
-    let (leaves, above): (Vec<Tile>, Vec<Tile>) = Tile::all_of(size)
+    let (leaf_tiles, upper_tiles): (Vec<Tile>, Vec<Tile>) = Tile::all_of(size)
         .into_iter()
         .partition(|tile| tile.level == 0);
-    for tile in &leaves {
+    for tile in &leaf_tiles {
         for hash in folder.tile(tile)? {
             tree.push(LeafHash::from_hash(hash));
         }
@@ -266,7 +266,7 @@ pub(super) fn read_tree(
     if tree.root_at(size) != Some(*root) {
         return Err(find_damaged_file(folder, size, root, &tree)?);
     }
-    for tile in &above {
+    for tile in &upper_tiles {
         if tree.tile(tile) != Some(folder.tile(tile)?.as_slice()) {
             let what = "its hashes do not match the tiles below it";
             return Err(FileError::wrong(tile.path(), what).into());
@@ -283,17 +283,17 @@ fn find_damaged_file(
     tiles: &Hashes,
 ) -> Result<VerifyError, VerifyError> {
     let mut entries = Hashes::new();
-    let mut differing = None;
+    let mut bad_bundle = None;
     for bundle in EntryBundle::all_of(size) {
         for (index, entry) in bundle.leaves().zip(folder.entries(&bundle)?) {
             let hash = leaf_hash(&entry);
             entries.push(hash);
-            if differing.is_none() && tiles.leaf(index) != Some(*hash.as_hash()) {
-                differing = Some(bundle);
+            if bad_bundle.is_none() && tiles.leaf(index) != Some(*hash.as_hash()) {
+                bad_bundle = Some(bundle);
             }
         }
     }
-    let file = match differing {
+    let file = match bad_bundle {
         Some(bundle) => Tile {
             level: 0,
             index: bundle.index,
@@ -302,7 +302,7 @@ fn find_damaged_file(
         .path(),
         None => CHECKPOINT.to_owned(),
     };
-    let what = match (entries.root_at(size) == Some(*root), differing) {
+    let what = match (entries.root_at(size) == Some(*root), bad_bundle) {
         (true, _) => "its hashes do not match the leaves, which the checkpoint covers".into(),
         (false, Some(bundle)) => format!(
             "its hashes match neither `{}` nor the checkpoint",
@@ -361,7 +361,7 @@ fn replay<'f>(
     let keys = examine::known_keys(election);
     let state = State::new(folder, tree, history);
     let mut replay = Replay::new(&bundle.files, state);
-    let applied = examine::in_order(folder, tree, &keys, |leaves| {
+    let result = examine::examine_in_order(folder, tree, &keys, |leaves| {
         let lengths: Vec<usize> = leaves.iter().map(|leaf| leaf.bytes().len()).collect();
         for leaf in leaves {
             replay.push_examined(leaf).map_err(rule_error)?;
@@ -369,13 +369,13 @@ fn replay<'f>(
         replay.state_mut().finish_file(&lengths);
         Ok(())
     });
-    let replayed = applied.and_then(|()| replay.finish().map_err(rule_error));
+    let replayed = result.and_then(|()| replay.finish().map_err(rule_error));
     replayed.map_err(|error| {
         if let VerifyError::Rules {
             source: ReplayError::Leaf { index, .. },
             ..
         } = error
-            && let Some(outdated) = outdated_at(folder, election, tree, index)
+            && let Some(outdated) = outdated_error(folder, election, tree, index)
         {
             outdated
         } else {
@@ -386,7 +386,7 @@ fn replay<'f>(
 
 /// The error if a leaf was refused only because the bundle or this program is out of date. A bundle that lacks a
 /// manifest lacks its files too, so no rule could be applied to it.
-fn outdated_at(
+fn outdated_error(
     folder: &Folder,
     election: &Election,
     tree: &Hashes,
@@ -414,7 +414,7 @@ fn is_unknown_version(election: &Election, entry: &[u8]) -> bool {
     let Ok((Leaf::Manifest(manifest), Some(note))) = Leaf::parse_entry(entry) else {
         return false;
     };
-    let before = manifest.previous.and_then(|it| election.version_of(&it));
+    let previous = manifest.previous.and_then(|it| election.version_of(&it));
     election.version_of(&note.text_hash()).is_none()
-        && before.is_some_and(|before| before.manifest().endorses(&note).is_ok())
+        && previous.is_some_and(|previous| previous.manifest().endorses(&note).is_ok())
 }

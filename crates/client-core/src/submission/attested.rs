@@ -47,8 +47,8 @@ pub type AttestedSheet = Sheet<Cell>;
 pub type AttestedRow = Row<Cell>;
 
 impl Written for Cell {
-    fn read<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Cell>, D::Error> {
-        Cell::deserialize(from).map(Some)
+    fn read<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Cell>, D::Error> {
+        Cell::deserialize(deserializer).map(Some)
     }
 }
 
@@ -71,8 +71,8 @@ impl Cell {
 }
 
 impl<'de> Deserialize<'de> for Cell {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Cell, D::Error> {
-        from.deserialize_any(CellVisitor)
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Cell, D::Error> {
+        deserializer.deserialize_any(CellVisitor)
     }
 }
 
@@ -135,7 +135,7 @@ impl AttestedSheet {
             ties: ties.into_iter().flatten().collect(),
         };
         let worksheet = raw.check(unit, rules)?;
-        let stated = |cell: &caucus::Cell| {
+        let is_readable = |cell: &caucus::Cell| {
             let row = match &cell.group {
                 Some(group) => self.groups.get(group.as_str()),
                 None => Some(&self.room),
@@ -145,7 +145,7 @@ impl AttestedSheet {
         };
         let cells = worksheet.cells().iter();
         let cells =
-            cells.map(|(cell, number)| (cell.clone(), Some(*number).filter(|_| stated(cell))));
+            cells.map(|(cell, number)| (cell.clone(), Some(*number).filter(|_| is_readable(cell))));
         Ok(AttestedFigures {
             worksheet: Worksheet::new(cells, worksheet.ties.clone()),
             evidence,

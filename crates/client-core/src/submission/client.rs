@@ -66,7 +66,7 @@ impl Client {
     /// Sends a signed note until a receipt for it verifies, the nodes refuse it, or the time is over.
     /// Store the note durably before this call.
     pub async fn submit_signed(&self, note: &SignedNote) -> Delivery<Receipt> {
-        let unverified = Notify::new();
+        let bad_receipt = Notify::new();
         let delivering = deliver(
             &self.connections,
             &self.clock,
@@ -75,12 +75,12 @@ impl Client {
             note.bytes(),
             |receipt| {
                 check_receipt(&self.newest(), note, receipt)
-                    .inspect_err(|_| unverified.notify_one())
+                    .inspect_err(|_| bad_receipt.notify_one())
             },
         );
         tokio::select! {
             delivery = delivering => delivery,
-            never = self.refresh_bundle(&unverified) => match never {},
+            never = self.refresh_bundle(&bad_receipt) => match never {},
         }
     }
 
@@ -92,9 +92,9 @@ impl Client {
 
     /// Fetches the bundle whenever a receipt has not verified. A bundle that is older, or of another
     /// election, is ignored.
-    async fn refresh_bundle(&self, unverified: &Notify) -> Infallible {
+    async fn refresh_bundle(&self, bad_receipt: &Notify) -> Infallible {
         loop {
-            unverified.notified().await;
+            bad_receipt.notified().await;
             let known = self.newest();
             if let Ok(Some((_, fetched))) = bundle::fetch_newer(&self.connections, &known).await {
                 let mut newest = self.newest.write().unwrap_or_else(PoisonError::into_inner);

@@ -24,7 +24,7 @@ use crate::retry::Courier;
 /// How long a node may take to accept a connection, and then to complete the TLS handshake.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a call may take beyond the time that the node was asked to wait.
-const GRACE: Duration = Duration::from_secs(3);
+const GRACE_PERIOD: Duration = Duration::from_secs(3);
 /// If a node takes longer than this, the next node is asked too.
 const HEDGE_DELAY: Duration = Duration::from_millis(700);
 /// How long a node may take to write a file that was not requested since the log grew, and after how long
@@ -63,16 +63,16 @@ pub struct BadAddress(String);
 impl NodeAddress {
     /// Reads an address. Plain `http` is refused: a chair's report is not sent in the clear.
     pub fn parse(text: &str) -> Result<NodeAddress, BadAddress> {
-        let bad = || BadAddress(text.to_owned());
-        let authority = text
+        let bad_address = || BadAddress(text.to_owned());
+        let host_port = text
             .strip_prefix("https://")
             .unwrap_or(text)
             .trim_end_matches('/');
-        let (host, port) = authority.rsplit_once(':').ok_or_else(bad)?;
+        let (host, port) = host_port.rsplit_once(':').ok_or_else(bad_address)?;
         if host.is_empty() || host.contains('/') || port.parse::<u16>().is_err() {
-            return Err(bad());
+            return Err(bad_address());
         }
-        Ok(NodeAddress(authority.to_owned()))
+        Ok(NodeAddress(host_port.to_owned()))
     }
 
     /// `host:port`.
@@ -125,34 +125,34 @@ pub struct Connections {
 }
 
 impl Connections {
-    /// Prepares channels to these nodes; `authority` is the PEM certificate that must have signed
+    /// Prepares channels to these nodes; `ca_pem` is the PEM certificate that must have signed
     /// theirs. No byte is sent yet. Must be called within a tokio runtime.
-    pub fn open(addresses: &[NodeAddress], authority: &[u8]) -> Result<Connections, Error> {
-        Connections::open_within(addresses, authority, CONNECT_TIMEOUT)
+    pub fn open(addresses: &[NodeAddress], ca_pem: &[u8]) -> Result<Connections, Error> {
+        Connections::open_within(addresses, ca_pem, CONNECT_TIMEOUT)
     }
 
     fn open_within(
         addresses: &[NodeAddress],
-        authority: &[u8],
-        connect: Duration,
+        ca_pem: &[u8],
+        timeout: Duration,
     ) -> Result<Connections, Error> {
         if addresses.is_empty() {
             return Err(Error::NoNodes);
         }
         let open = |address: &NodeAddress| {
-            let set_up = |source| Error::SetUp {
+            let setup_error = |source| Error::SetUp {
                 address: address.clone(),
                 source,
             };
             // Without this limit, a channel waits forever for the handshake with a node that is frozen
             // but has not closed the connection.
             let tls = ClientTlsConfig::new()
-                .ca_certificate(Certificate::from_pem(authority))
-                .timeout(connect);
+                .ca_certificate(Certificate::from_pem(ca_pem))
+                .timeout(timeout);
             let endpoint = Endpoint::from_shared(format!("https://{address}"))
                 .and_then(|endpoint| endpoint.tls_config(tls))
-                .map_err(set_up)?
-                .connect_timeout(connect)
+                .map_err(setup_error)?
+                .connect_timeout(timeout)
                 .tcp_nodelay(true)
                 .http2_keep_alive_interval(PING_INTERVAL)
                 .keep_alive_timeout(PING_INTERVAL);
@@ -175,12 +175,12 @@ impl Connections {
     /// The request for a call that reads figures. Make it inside `ask`, which is called again after a refusal.
     pub fn request<T>(&self, message: T) -> tonic::Request<T> {
         let mut request = tonic::Request::new(message);
-        if let Some(signed) = self
+        if let Some(header) = self
             .read_key
             .as_ref()
             .and_then(|key| key.authorization().clone())
         {
-            request.metadata_mut().insert("authorization", signed);
+            request.metadata_mut().insert("authorization", header);
         }
         request
     }
@@ -224,21 +224,21 @@ impl Connections {
         self.any_that(ask, Ok).await
     }
 
-    /// The same as [`any`](Self::any), but only an answer that `judge` accepts counts, because a node may
+    /// The same as [`any`](Self::any), but only an answer that passes `accept` counts, because a node may
     /// lie or be behind. Once an answer was rejected, unresponsive nodes get less time.
     pub async fn any_that<T, U, F>(
         &self,
         ask: impl Fn(Channel) -> F,
-        judge: impl FnMut(T) -> Result<U, Trouble>,
+        accept: impl FnMut(T) -> Result<U, Trouble>,
     ) -> Result<U, Error>
     where
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
         let timeouts = Timeouts {
             hedge: HEDGE_DELAY,
-            total: CONNECT_TIMEOUT.saturating_add(GRACE),
+            total: CONNECT_TIMEOUT.saturating_add(GRACE_PERIOD),
         };
-        self.first_answer(timeouts, ask, judge).await
+        self.first_answer(timeouts, ask, accept).await
     }
 
     /// The same as [`any`](Self::any), for a file that a node may have to write first.
@@ -257,7 +257,7 @@ impl Connections {
         &self,
         timeouts: Timeouts,
         ask: impl Fn(Channel) -> F,
-        mut judge: impl FnMut(T) -> Result<U, Trouble>,
+        mut accept: impl FnMut(T) -> Result<U, Trouble>,
     ) -> Result<U, Error>
     where
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
@@ -265,17 +265,17 @@ impl Connections {
         let mut first_failure = None;
         loop {
             // A judge may count the answers, so no node gives it a second one.
-            let mut was_judged = false;
-            let judge = |answer| {
-                was_judged = true;
-                judge(answer)
+            let mut had_answer = false;
+            let accept = |answer| {
+                had_answer = true;
+                accept(answer)
             };
-            let troubles = match self.round(timeouts, &ask, judge).await {
+            let troubles = match self.ask_round(timeouts, &ask, accept).await {
                 Ok(answer) => return Ok(answer),
                 Err(troubles) => troubles,
             };
             let waited = first_failure.get_or_insert_with(Instant::now).elapsed();
-            if was_judged || waited >= ELECTION_TIMEOUT || !may_be_electing(&troubles) {
+            if had_answer || waited >= ELECTION_TIMEOUT || !may_be_electing(&troubles) {
                 return Err(Error::AllFailed(troubles));
             }
             tokio::time::sleep(ELECTION_PAUSE).await;
@@ -283,21 +283,21 @@ impl Connections {
     }
 
     /// Asks each node at most once.
-    async fn round<T, U, F>(
+    async fn ask_round<T, U, F>(
         &self,
         timeouts: Timeouts,
         ask: &impl Fn(Channel) -> F,
-        mut judge: impl FnMut(T) -> Result<U, Trouble>,
+        mut accept: impl FnMut(T) -> Result<U, Trouble>,
     ) -> Result<U, Vec<(NodeAddress, Trouble)>>
     where
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
         let mut troubles = Vec::new();
-        let mut waiting = self.nodes.iter();
+        let mut unasked = self.nodes.iter();
         let mut in_flight = FuturesUnordered::new();
         let mut was_rejected = false;
         loop {
-            let next = waiting.next();
+            let next = unasked.next();
             if let Some((address, channel)) = next {
                 let call = with_timeout(timeouts.total, self.call(channel, ask));
                 in_flight.push(async move { (address, call.await) });
@@ -305,12 +305,12 @@ impl Connections {
             // If every node has been asked, only wait for the pending answers.
             let pause = match next {
                 Some(_) => timeouts.hedge,
-                None if was_rejected => GRACE,
+                None if was_rejected => GRACE_PERIOD,
                 None => Duration::MAX,
             };
             let answer = tokio::time::timeout(pause, in_flight.next()).await;
             match answer {
-                Ok(Some((address, Ok(answer)))) => match judge(answer) {
+                Ok(Some((address, Ok(answer)))) => match accept(answer) {
                     Ok(value) => return Ok(value),
                     Err(trouble) => {
                         was_rejected = true;
@@ -343,14 +343,14 @@ impl Connections {
                 .await
         };
         let unknown = Answer::Unknown(v1::Unknown {});
-        let first = self.any(ask).await?.result.unwrap_or(unknown);
-        if matches!(first, Answer::Receipt(_)) {
-            return Ok(first);
+        let first_result = self.any(ask).await?.result.unwrap_or(unknown);
+        if matches!(first_result, Answer::Receipt(_)) {
+            return Ok(first_result);
         }
-        let others = self.all(CONNECT_TIMEOUT, ask).await.into_iter();
-        let mut others = others.filter_map(|(_, answer)| answer.ok()?.result);
-        let receipt = others.find(|answer| matches!(answer, Answer::Receipt(_)));
-        Ok(receipt.unwrap_or(first))
+        let answers = self.all(CONNECT_TIMEOUT, ask).await.into_iter();
+        let mut answers = answers.filter_map(|(_, answer)| answer.ok()?.result);
+        let receipt = answers.find(|answer| matches!(answer, Answer::Receipt(_)));
+        Ok(receipt.unwrap_or(first_result))
     }
 
     /// Asks one node.
@@ -366,7 +366,11 @@ impl Connections {
         let Some((_, channel)) = self.nodes.get(node) else {
             return Err(Trouble::Unreachable("no such node".to_owned()));
         };
-        with_timeout(timeout.saturating_add(GRACE), self.call(channel, &ask)).await
+        with_timeout(
+            timeout.saturating_add(GRACE_PERIOD),
+            self.call(channel, &ask),
+        )
+        .await
     }
 
     /// Asks every node at once; the answers are in the order of the addresses.
@@ -388,16 +392,16 @@ impl Connections {
 
 /// Whether a node is gone, and a majority runs but cannot answer yet. That is so just after the leader has died.
 fn may_be_electing(troubles: &[(NodeAddress, Trouble)]) -> bool {
-    let (mut unreachable, mut waiting) = (0_usize, 0_usize);
+    let (mut unreachable, mut unavailable) = (0_usize, 0_usize);
     for (_, trouble) in troubles {
         match trouble {
             Trouble::Unreachable(_) | Trouble::TimedOut => unreachable += 1,
             _ if trouble.embargo().is_some() || trouble.is_without_election() => return false,
-            Trouble::Unavailable(_) => waiting += 1,
+            Trouble::Unavailable(_) => unavailable += 1,
             Trouble::Busy(_) | Trouble::Misbehaved(_) => {}
         }
     }
-    unreachable > 0 && waiting > troubles.len() / 2
+    unreachable > 0 && unavailable > troubles.len() / 2
 }
 
 async fn with_timeout<T>(

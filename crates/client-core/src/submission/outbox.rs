@@ -32,10 +32,10 @@ impl EntryName {
         EntryName(format!("{subject}.{id}"))
     }
 
-    /// The name for the same text with new signatures, for the `times`-th time. Both notes are kept.
+    /// The name for the same text with new signatures, for the `copy_number`-th time. Both notes are kept.
     #[must_use]
-    pub fn signed_anew(&self, times: u32) -> EntryName {
-        EntryName(format!("{}-{times}", self.0))
+    pub fn signed_anew(&self, copy_number: u32) -> EntryName {
+        EntryName(format!("{}-{copy_number}", self.0))
     }
 
     /// The name as text.
@@ -43,8 +43,8 @@ impl EntryName {
         &self.0
     }
 
-    fn file(&self, extension: &str) -> String {
-        format!("{}{extension}", self.0)
+    fn file(&self, suffix: &str) -> String {
+        format!("{}{suffix}", self.0)
     }
 }
 
@@ -146,7 +146,7 @@ impl<D: Disk> Outbox<D> {
     /// Stores a note. When this returns, the note survives a power cut; send it only then. Storing the
     /// same bytes again does nothing.
     pub fn keep(&self, name: &EntryName, note: &[u8]) -> Result<(), Error> {
-        let file = name.file(NOTE);
+        let file = name.file(NOTE_SUFFIX);
         match self.disk.read(&file) {
             Ok(stored) if stored == note => {
                 // An earlier run may have stopped after the rename and before the sync of the directory.
@@ -164,47 +164,46 @@ impl<D: Disk> Outbox<D> {
 
     /// Stores a node's claim that it recorded the note.
     pub fn mark_recorded(&self, name: &EntryName, recorded: &Recorded) -> Result<(), Error> {
-        self.mark(name, RECORDED, &json(recorded))
+        self.mark(name, RECORDED_SUFFIX, &to_json(recorded))
     }
 
     /// Stores the refusal by a majority of the nodes.
     pub fn mark_refused(&self, name: &EntryName, refused: &Refused) -> Result<(), Error> {
-        self.mark(name, REFUSED, &json(refused))
+        self.mark(name, REFUSED_SUFFIX, &to_json(refused))
     }
 
     /// Stores a receipt beside its note. The caller must have verified it.
     pub fn keep_receipt(&self, name: &EntryName, receipt: &[u8]) -> Result<(), Error> {
-        self.mark(name, RECEIPT, receipt)
+        self.mark(name, RECEIPT_SUFFIX, receipt)
     }
 
-    fn mark(&self, name: &EntryName, extension: &str, bytes: &[u8]) -> Result<(), Error> {
-        if self.read(name, NOTE)?.is_none() {
+    fn mark(&self, name: &EntryName, suffix: &str, bytes: &[u8]) -> Result<(), Error> {
+        if self.read(name, NOTE_SUFFIX)?.is_none() {
             return Err(Error::NoSuchEntry(name.clone()));
         }
-        write_durably(&self.disk, &name.file(extension), bytes)
-            .map_err(disk_error("keep an answer"))
+        write_durably(&self.disk, &name.file(suffix), bytes).map_err(disk_error("keep an answer"))
     }
 
     /// The bytes of the note with this name, if it was stored.
     pub fn note(&self, name: &EntryName) -> Result<Option<Vec<u8>>, Error> {
-        self.read(name, NOTE)
+        self.read(name, NOTE_SUFFIX)
     }
 
     /// All entries, by name.
     pub fn list(&self) -> Result<Vec<Entry>, Error> {
         let mut names = BTreeSet::new();
         for file in self.disk.list().map_err(disk_error("list the notes"))? {
-            if let Some(name) = file.strip_suffix(NOTE) {
+            if let Some(name) = file.strip_suffix(NOTE_SUFFIX) {
                 names.insert(EntryName(name.to_owned()));
             }
         }
         names.into_iter().map(|name| self.entry(name)).collect()
     }
 
-    /// The entries whose names begin with `start`, for example a unit or a whole name.
-    pub fn find(&self, start: &str) -> Result<Vec<Entry>, Error> {
+    /// The entries whose names begin with `prefix`, for example a unit or a whole name.
+    pub fn find(&self, prefix: &str) -> Result<Vec<Entry>, Error> {
         let mut entries = self.list()?;
-        entries.retain(|entry| entry.name.as_str().starts_with(start));
+        entries.retain(|entry| entry.name.as_str().starts_with(prefix));
         Ok(entries)
     }
 
@@ -212,23 +211,23 @@ impl<D: Disk> Outbox<D> {
     pub fn files(&self, entry: &Entry) -> (String, Option<String>) {
         let receipt = matches!(entry.state, State::Receipted { .. });
         (
-            entry.name.file(NOTE),
-            receipt.then(|| entry.name.file(RECEIPT)),
+            entry.name.file(NOTE_SUFFIX),
+            receipt.then(|| entry.name.file(RECEIPT_SUFFIX)),
         )
     }
 
     fn entry(&self, name: EntryName) -> Result<Entry, Error> {
-        let Some(note) = self.read(&name, NOTE)? else {
+        let Some(note) = self.read(&name, NOTE_SUFFIX)? else {
             return Err(Error::NoSuchEntry(name));
         };
         // The strongest evidence counts. A receipt is proof. A claim that the note is recorded outweighs
         // a refusal, because asking again may yield the receipt.
-        let recorded: Option<Recorded> = self.read_json(&name, RECORDED)?;
-        let state = if let Some(receipt) = self.read(&name, RECEIPT)? {
+        let recorded: Option<Recorded> = self.read_json(&name, RECORDED_SUFFIX)?;
+        let state = if let Some(receipt) = self.read(&name, RECEIPT_SUFFIX)? {
             State::Receipted { receipt, recorded }
         } else if let Some(recorded) = recorded {
             State::Recorded(recorded)
-        } else if let Some(refused) = self.read_json(&name, REFUSED)? {
+        } else if let Some(refused) = self.read_json(&name, REFUSED_SUFFIX)? {
             State::Refused(refused)
         } else {
             State::Waiting
@@ -236,35 +235,34 @@ impl<D: Disk> Outbox<D> {
         Ok(Entry { name, note, state })
     }
 
-    fn read(&self, name: &EntryName, extension: &str) -> Result<Option<Vec<u8>>, Error> {
-        read_if_any(&self.disk, &name.file(extension))
-            .map_err(disk_error("read a note or its answer"))
+    fn read(&self, name: &EntryName, suffix: &str) -> Result<Option<Vec<u8>>, Error> {
+        read_if_any(&self.disk, &name.file(suffix)).map_err(disk_error("read a note or its answer"))
     }
 
     /// A mark that does not parse is ignored, because a node can give the same answer again.
     fn read_json<T: DeserializeOwned>(
         &self,
         name: &EntryName,
-        extension: &str,
+        suffix: &str,
     ) -> Result<Option<T>, Error> {
         Ok(self
-            .read(name, extension)?
+            .read(name, suffix)?
             .and_then(|bytes| serde_json::from_slice(&bytes).ok()))
     }
 }
 
 /// How the names of an entry's files end.
-const NOTE: &str = ".note";
-const RECORDED: &str = ".recorded";
-const REFUSED: &str = ".refused";
-const RECEIPT: &str = ".receipt";
+const NOTE_SUFFIX: &str = ".note";
+const RECORDED_SUFFIX: &str = ".recorded";
+const REFUSED_SUFFIX: &str = ".refused";
+const RECEIPT_SUFFIX: &str = ".receipt";
 
 fn disk_error(doing: &'static str) -> impl Fn(io::Error) -> Error {
     move |source| Error::Disk { doing, source }
 }
 
 /// The values contain only strings and numbers, so encoding cannot fail.
-fn json<T: Serialize>(value: &T) -> Vec<u8> {
+fn to_json<T: Serialize>(value: &T) -> Vec<u8> {
     serde_json::to_vec(value).unwrap_or_default()
 }
 

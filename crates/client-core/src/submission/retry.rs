@@ -176,8 +176,8 @@ where
             break;
         }
         if now >= ask_at {
-            for late in &progress.busy {
-                slow_nodes.mark_slow(*late, now);
+            for busy_node in &progress.busy {
+                slow_nodes.mark_slow(*busy_node, now);
             }
             if let Some(node) = progress.next(|node| slow_nodes.is_slow(node, now)) {
                 in_flight.push(async move {
@@ -188,16 +188,16 @@ where
         }
         let pause = clock.sleep(ask_at.min(deadline).saturating_sub(now));
         if let Some((node, answer)) = answer_within(&mut in_flight, pause).await {
-            if let Some(end) = progress.on_answer(node, answer, &verify) {
+            if let Some(delivery) = progress.on_answer(node, answer, &verify) {
                 slow_nodes.mark_responsive(node);
-                if matches!(end, Delivery::Refused { .. }) {
+                if matches!(delivery, Delivery::Refused { .. }) {
                     // A refusal that did not end the delivery marked its node as slow. Undo that.
                     progress
                         .refusals
                         .keys()
                         .for_each(|node| slow_nodes.mark_responsive(*node));
                 }
-                return end;
+                return delivery;
             }
             slow_nodes.mark_slow(node, clock.monotonic());
             ask_at = clock
@@ -205,7 +205,7 @@ where
                 .saturating_add(progress.pause(schedule, node));
         }
     }
-    Delivery::NotYet(progress.partial)
+    Delivery::NotYet(progress.not_yet)
 }
 
 /// The next answer, or `None` if the pause ends first.
@@ -226,9 +226,9 @@ async fn answer_within<F: Future>(
 /// The state of a delivery: which node to ask next, and the answers so far.
 struct Progress {
     nodes: usize,
-    partial: NotYet,
+    not_yet: NotYet,
     /// The nodes that claimed that the note is recorded, but sent no receipt.
-    recorders: BTreeSet<usize>,
+    recording_nodes: BTreeSet<usize>,
     /// The last refusal of each other node that refused the note.
     refusals: BTreeMap<usize, (Refused, Option<Head>)>,
     /// The position in the rotation. Notes start at different nodes, chosen by their hash.
@@ -246,8 +246,8 @@ impl Progress {
         let turn = jitter.first().copied().map_or(0, usize::from);
         Progress {
             nodes,
-            partial: NotYet::default(),
-            recorders: BTreeSet::new(),
+            not_yet: NotYet::default(),
+            recording_nodes: BTreeSet::new(),
             refusals: BTreeMap::new(),
             turn,
             busy: Vec::new(),
@@ -259,16 +259,16 @@ impl Progress {
 
     /// The next node in turn that has no call in progress. Slow nodes come last.
     fn next(&mut self, is_slow: impl Fn(usize) -> bool) -> Option<usize> {
-        let turns = (0..self.nodes).map(|ahead| self.turn.wrapping_add(ahead));
-        let free: Vec<_> = turns
+        let turns = (0..self.nodes).map(|offset| self.turn.wrapping_add(offset));
+        let idle_nodes: Vec<_> = turns
             .filter_map(|turn| Some((turn, turn.checked_rem(self.nodes)?)))
             .filter(|(_, node)| !self.busy.contains(node))
             .collect();
-        let quick = free.iter().find(|(_, node)| !is_slow(*node));
-        let (turn, node) = *quick.or_else(|| free.first())?;
+        let fast_node = idle_nodes.iter().find(|(_, node)| !is_slow(*node));
+        let (turn, node) = *fast_node.or_else(|| idle_nodes.first())?;
         self.turn = turn.wrapping_add(1);
         self.busy.push(node);
-        self.partial.attempts = self.partial.attempts.saturating_add(1);
+        self.not_yet.attempts = self.not_yet.attempts.saturating_add(1);
         Some(node)
     }
 
@@ -294,7 +294,7 @@ impl Progress {
                         leaf,
                         head,
                         node,
-                        attempts: self.partial.attempts,
+                        attempts: self.not_yet.attempts,
                     }));
                 }
                 Err(why) => Trouble::Misbehaved(format!("its receipt does not verify: {why}")),
@@ -303,8 +303,8 @@ impl Progress {
                 outcome: Outcome::Recorded { effect, leaf, .. },
                 receipt: None,
             }) => {
-                self.partial.recorded.get_or_insert((effect, leaf));
-                self.recorders.insert(node);
+                self.not_yet.recorded.get_or_insert((effect, leaf));
+                self.recording_nodes.insert(node);
                 self.refusals.remove(&node);
                 Trouble::Unavailable("recorded, not yet cosigned by a majority".to_owned())
             }
@@ -312,18 +312,18 @@ impl Progress {
                 outcome: Outcome::Refused { refusal, head },
                 ..
             }) => match self.on_refusal(node, refusal, head) {
-                Ok(end) => return Some(end),
+                Ok(delivery) => return Some(delivery),
                 Err(trouble) => trouble,
             },
         };
-        self.partial.troubles.insert(node, trouble);
+        self.not_yet.troubles.insert(node, trouble);
         None
     }
 
     /// What recording did. The first answer decides, because later answers to the same bytes can only be
     /// "already recorded".
     fn effect(&self, claimed: Effect) -> Effect {
-        match (claimed, self.partial.recorded) {
+        match (claimed, self.not_yet.recorded) {
             (Effect::AlreadyRecorded, Some((first, _))) => first,
             (claimed, _) => claimed,
         }
@@ -336,17 +336,17 @@ impl Progress {
         refusal: Refused,
         head: Option<Head>,
     ) -> Result<Delivery<T>, Trouble> {
-        if self.recorders.contains(&node) {
+        if self.recording_nodes.contains(&node) {
             let what = format!("refuses ({}) a note that it has recorded", refusal.code);
             return Err(Trouble::Misbehaved(what));
         }
-        let minority = Trouble::Unavailable(format!(
+        let minority_error = Trouble::Unavailable(format!(
             "it refuses the note (`{}`), but only a majority can: {}",
             refusal.code, refusal.message
         ));
         self.refusals.insert(node, (refusal, head));
         if self.refusals.len().saturating_mul(2) <= self.nodes {
-            return Err(minority);
+            return Err(minority_error);
         }
         let same_code_count = |code: &str| {
             let codes = self.refusals.values().map(|(refusal, _)| &refusal.code);
@@ -356,7 +356,7 @@ impl Progress {
             .refusals
             .iter()
             .max_by_key(|(_, (refusal, _))| same_code_count(&refusal.code));
-        let (node, (refusal, head)) = commonest.ok_or(minority)?;
+        let (node, (refusal, head)) = commonest.ok_or(minority_error)?;
         Ok(Delivery::Refused {
             refusal: refusal.clone(),
             head: *head,
@@ -373,7 +373,7 @@ impl Progress {
             return Duration::ZERO;
         }
         self.failures = 0;
-        let doubled = 2_u32.saturating_pow(self.cycles.min(16));
+        let factor = 2_u32.saturating_pow(self.cycles.min(16));
         let jitter = self
             .jitter
             .iter()
@@ -383,16 +383,16 @@ impl Progress {
         self.cycles = self.cycles.saturating_add(1);
         let pause = schedule
             .first_pause
-            .saturating_mul(doubled)
+            .saturating_mul(factor)
             .min(schedule.longest_pause);
         // Wait between half and the whole pause, so that a thousand clients do not return at the same
         // time.
         let half = pause.checked_div(2).unwrap_or(pause);
-        let share = half
+        let extra = half
             .saturating_mul(u32::from(jitter.unwrap_or(0)))
             .checked_div(255);
-        let pause = half.saturating_add(share.unwrap_or(half));
-        match self.partial.troubles.get(&node) {
+        let pause = half.saturating_add(extra.unwrap_or(half));
+        match self.not_yet.troubles.get(&node) {
             Some(Trouble::Busy(requested)) => pause.max(*requested),
             Some(
                 Trouble::Unreachable(_)

@@ -14,7 +14,7 @@ pub type Row<N = i64> = BTreeMap<String, N>;
 /// A value that a cell of a file can have.
 pub trait Written: Sized {
     /// Reads a cell; `None` if it is empty.
-    fn read<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Self>, D::Error>;
+    fn read<'de, D: Deserializer<'de>>(input: D) -> Result<Option<Self>, D::Error>;
 }
 
 /// The rows by their ids, without empty cells. The id of an inner row is that of the outer one, a dot, and its key.
@@ -28,9 +28,9 @@ enum Entry<N> {
 }
 
 impl<'de, N: Written> Deserialize<'de> for Rows<N> {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Rows<N>, D::Error> {
+    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Rows<N>, D::Error> {
         let mut rows = Rows(BTreeMap::new());
-        for (id, table) in BTreeMap::<String, Table<N>>::deserialize(from)? {
+        for (id, table) in BTreeMap::<String, Table<N>>::deserialize(input)? {
             rows.add(id, table).map_err(D::Error::custom)?;
         }
         Ok(rows)
@@ -62,8 +62,8 @@ impl<N> Rows<N> {
 }
 
 impl<'de, N: Written> Deserialize<'de> for Entry<N> {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Entry<N>, D::Error> {
-        from.deserialize_any(EntryVisitor(PhantomData))
+    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Entry<N>, D::Error> {
+        input.deserialize_any(EntryVisitor(PhantomData))
     }
 }
 

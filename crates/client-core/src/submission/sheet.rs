@@ -71,8 +71,8 @@ impl<N> Default for Sheet<N> {
 }
 
 impl Written for i64 {
-    fn read<'de, D: Deserializer<'de>>(from: D) -> Result<Option<i64>, D::Error> {
-        typed::number(from)
+    fn read<'de, D: Deserializer<'de>>(input: D) -> Result<Option<i64>, D::Error> {
+        typed::number(input)
     }
 }
 
@@ -80,18 +80,18 @@ impl Written for i64 {
 struct OptionalCell<N>(Option<N>);
 
 impl<'de, N: Written> Deserialize<'de> for OptionalCell<N> {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<OptionalCell<N>, D::Error> {
-        N::read(from).map(OptionalCell)
+    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<OptionalCell<N>, D::Error> {
+        N::read(input).map(OptionalCell)
     }
 }
 
 /// Every field other than the unit, the groups and the ties is a number of the room.
 /// [`RawWorksheet::check`] refuses fields that the rules do not have.
 impl<'de, N: Written> Deserialize<'de> for Sheet<N> {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Sheet<N>, D::Error> {
-        struct Fields<N>(PhantomData<N>);
+    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Sheet<N>, D::Error> {
+        struct SheetVisitor<N>(PhantomData<N>);
 
-        impl<'de, N: Written> Visitor<'de> for Fields<N> {
+        impl<'de, N: Written> Visitor<'de> for SheetVisitor<N> {
             type Value = Sheet<N>;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -123,7 +123,7 @@ impl<'de, N: Written> Deserialize<'de> for Sheet<N> {
             }
         }
 
-        from.deserialize_map(Fields(PhantomData))
+        input.deserialize_map(SheetVisitor(PhantomData))
     }
 }
 
@@ -216,17 +216,17 @@ impl Sheet {
         for column in form.room() {
             let _ = writeln!(text, "{} = 0  # {}", column.id, column.name);
         }
-        for part in rules.parts() {
-            text.push_str(&blank_table(part));
+        for contest_rules in rules.parts() {
+            text.push_str(&blank_table(contest_rules));
         }
         if let Some(award) = rules.award() {
             let chances = award.chances().iter().map(|chance| format!("\"{chance}\""));
-            let by = chances.collect::<Vec<_>>().join("           # or ");
+            let methods = chances.collect::<Vec<_>>().join("           # or ");
             let _ = write!(
                 text,
                 "\n# One block for each game of chance, in the order they were settled:\n\
                  # [[ties]]\n# kind = \"award\"        # or \"reduce\", \"merge\"\n\
-                 # groups = [\"…\", \"…\"]\n# settled_for = \"…\"\n# by = {by}\n",
+                 # groups = [\"…\", \"…\"]\n# settled_for = \"…\"\n# by = {methods}\n",
             );
         }
         text
@@ -234,32 +234,37 @@ impl Sheet {
 }
 
 /// The empty table of one contest, with its `each` numbers.
-fn blank_table(part: &Rules) -> String {
-    let each = part.own_numbers();
-    let columns = part.form().columns().iter();
+fn blank_table(contest_rules: &Rules) -> String {
+    let own_columns = contest_rules.own_numbers();
+    let columns = contest_rules.form().columns().iter();
     let names: Vec<&str> = columns.clone().map(|it| it.name.as_str()).collect();
     let zeros: Vec<String> = columns.map(|it| format!("{} = 0", it.id)).collect();
-    let heading = match part.contest() {
+    let heading = match contest_rules.contest() {
         Some(contest) => format!("[groups.{}]  # {}", contest.id, contest.name),
         None => "[groups]".to_owned(),
     };
     let mut text = format!("\n{heading}\n# {}\n", names.join(", "));
-    for rule in part.method_in_words() {
+    for rule in contest_rules.method_in_words() {
         let _ = writeln!(text, "# {rule}");
     }
     // A table has each key once, so a group with the id of an `each` number gets a table of its own.
-    let is_taken = |group: &&Group| each.iter().any(|it| it.id.as_str() == group.id.as_str());
-    let (separate, groups): (Vec<_>, Vec<_>) = part.groups().iter().partition(is_taken);
+    let has_column_name = |group: &&Group| {
+        own_columns
+            .iter()
+            .any(|it| it.id.as_str() == group.id.as_str())
+    };
+    let (clashing_groups, groups): (Vec<_>, Vec<_>) =
+        contest_rules.groups().iter().partition(has_column_name);
     let width = groups.iter().map(|group| group.id.as_str().len()).max();
     let width = width.unwrap_or(0);
     for Group { id, name } in groups {
         let _ = writeln!(text, "{id:width$} = {{ {} }}  # {name}", zeros.join(", "));
     }
-    for column in each {
+    for column in own_columns {
         let _ = writeln!(text, "{} = 0  # {}", column.id, column.name);
     }
-    for Group { id, name } in separate {
-        let (row, zeros) = (part.whole_group(id), zeros.join("\n"));
+    for Group { id, name } in clashing_groups {
+        let (row, zeros) = (contest_rules.whole_group(id), zeros.join("\n"));
         let _ = writeln!(text, "\n[groups.\"{row}\"]  # {name}\n{zeros}");
     }
     text
@@ -271,18 +276,18 @@ fn blank_table(part: &Rules) -> String {
 pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
     let text = text.trim_start_matches('\u{feff}');
     read_exactly(text).or_else(|error| match text::straighten_quotes(text) {
-        Some(straighten_quotes) => read_exactly(&straighten_quotes),
+        Some(repaired) => read_exactly(&repaired),
         None => Err(error),
     })
 }
 
 fn read_exactly<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
     let mut lines = text.lines().map(str::trim_start);
-    let first = lines.find(|line| !line.is_empty() && !line.starts_with(['#', '/', '*']));
+    let first_line = lines.find(|line| !line.is_empty() && !line.starts_with(['#', '/', '*']));
     if text.trim_start().starts_with('{') {
         serde_json::from_str(&typed::without_point_zero(text))
             .map_err(|error| BadSheet(error.to_string()))
-    } else if first.is_some_and(|line| line.starts_with('{')) {
+    } else if first_line.is_some_and(|line| line.starts_with('{')) {
         Err(BadSheet(
             "JSON has no comments; delete the lines before `{`".to_owned(),
         ))
@@ -350,11 +355,11 @@ mod tests {
     #[test]
     fn a_misspelt_field_is_named_beside_the_one_that_is_missing() {
         let unit = caucus::Unit::parse_line("unit P-12 precinct C 5 One").unwrap();
-        for (from, to, named) in [
+        for (input, to, named) in [
             ("attendees", "atendees", ["attendees", "atendees"]),
             ("final = 50", "last = 50", ["biden final", "biden last"]),
         ] {
-            let sheet = read(&TOML.replace(from, to)).unwrap();
+            let sheet = read(&TOML.replace(input, to)).unwrap();
             let raw = sheet.to_raw().unwrap();
             let problems = raw.check(&unit, &Rules::iowa_2020()).unwrap_err();
             for name in named {

@@ -18,8 +18,8 @@ pub fn whole_number(text: &str) -> Result<i64, String> {
 }
 
 /// Reads a cell: a whole number, also in quotes. An empty cell is a missing one.
-pub(crate) fn number<'de, D: Deserializer<'de>>(from: D) -> Result<Option<i64>, D::Error> {
-    from.deserialize_any(NumberVisitor)
+pub(crate) fn number<'de, D: Deserializer<'de>>(input: D) -> Result<Option<i64>, D::Error> {
+    input.deserialize_any(NumberVisitor)
 }
 
 /// JSON with spaces in place of the `.0` of numbers such as `1050.0`, which programs for tables write. After parsing,

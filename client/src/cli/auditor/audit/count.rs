@@ -20,23 +20,25 @@ pub(super) fn is_state(file: &Path) -> bool {
 
 /// Checks every sheet of a state against the sums of its form.
 pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Output) -> Outcome {
-    let count = NightCount::of_file(folder_of(file), file, office)
+    let night = NightCount::of_file(folder_of(file), file, office)
         .or_fail(Exit::Usage, "the count cannot be read")?;
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
-    let state = count.states.iter().find(|state| state.name == name);
+    let state = night.states.iter().find(|state| state.name == name);
     let state = state.ok_or_else(|| {
         Failure::new(Exit::Usage, format!("`{name}` belongs to another vote"))
             .advise("put the files of each vote into a separate folder")
     })?;
-    for other in &count.others {
-        warn(&format!("{other} belongs to another vote and was skipped"));
+    for other_file in &night.others {
+        warn(&format!(
+            "{other_file} belongs to another vote and was skipped"
+        ));
     }
     for warning in &state.warnings {
         warn(warning);
     }
-    let audited = CountAudit::new(&count, state)?;
-    output.result("tally.audit-count/v1", &audited.report(show_all), || {
-        audited.to_text(show_all)
+    let audit = CountAudit::new(&night, state)?;
+    output.result("tally.audit-count/v1", &audit.report(show_all), || {
+        audit.to_text(show_all)
     })
 }
 
@@ -76,7 +78,7 @@ impl<'c> CountAudit<'c> {
         })
     }
 
-    fn errors(&self) -> u64 {
+    fn units_with_errors(&self) -> u64 {
         let errors = self.findings.iter();
         let errors = errors.filter(|(_, finding)| finding.severity() == Severity::Error);
         let mut units: Vec<&UnitId> = errors.map(|(unit, _)| *unit).collect();
@@ -86,12 +88,12 @@ impl<'c> CountAudit<'c> {
     }
 
     /// How many precincts have each finding.
-    fn counts(&self) -> Vec<(&'static str, usize)> {
+    fn finding_counts(&self) -> Vec<(&'static str, usize)> {
         let codes = self
             .findings
             .chunk_by(|(_, one), (_, other)| one.code == other.code);
         codes
-            .filter_map(|group| Some((group.first()?.1.code.as_str(), group.len())))
+            .filter_map(|chunk| Some((chunk.first()?.1.code.as_str(), chunk.len())))
             .collect()
     }
 
@@ -108,8 +110,8 @@ impl<'c> CountAudit<'c> {
             "release": self.state.name,
             "units": self.state.sheets.len(),
             "units_of": self.count.roster.unit_count(),
-            "any_error": self.errors(),
-            "findings": self.counts().into_iter().collect::<Value>(),
+            "any_error": self.units_with_errors(),
+            "findings": self.finding_counts().into_iter().collect::<Value>(),
             "votes": rows.collect::<Value>(),
             "warnings": Some(&self.state.warnings).filter(|warnings| !warnings.is_empty()),
             "units_by_finding": show_all.then(|| rows_by_unit.collect::<Value>()),
@@ -119,7 +121,7 @@ impl<'c> CountAudit<'c> {
     fn to_text(&self, show_all: bool) -> String {
         let NightCount { rules, roster, .. } = self.count;
         let units = u64::try_from(self.state.sheets.len()).unwrap_or(u64::MAX);
-        let errors = self.errors();
+        let errors = self.units_with_errors();
         let heading = format!(
             "{}: {units} of {} precincts\n  with an error  {errors} of {units} ({} %)",
             self.state.name,
@@ -129,14 +131,14 @@ impl<'c> CountAudit<'c> {
         let mut rows: Vec<_> = self.results.statewide.iter().collect();
         rows.sort_by(|one, other| other.sde.cmp(&one.sde));
         let name = |group: &caucus::GroupId| describe::group(rules, group);
-        let mut parts = vec![
+        let mut sections = vec![
             heading,
             contest_totals(rules, rows, Equivalents::Published, name),
         ];
         if !self.findings.is_empty() {
-            let counts = self.counts().into_iter();
+            let counts = self.finding_counts().into_iter();
             let counts = counts.map(|(code, count)| [code.to_owned(), count.to_string()]);
-            parts.push(table(["finding", "precincts"], counts));
+            sections.push(table(["finding", "precincts"], counts));
         }
         let rows = self.findings.iter();
         let mut rows = rows
@@ -144,8 +146,8 @@ impl<'c> CountAudit<'c> {
             .map(|(unit, finding)| [unit.to_string(), finding.for_headquarters()])
             .peekable();
         if rows.peek().is_some() {
-            parts.push(table(["where", "what"], rows));
+            sections.push(table(["where", "what"], rows));
         }
-        parts.join("\n\n")
+        sections.join("\n\n")
     }
 }

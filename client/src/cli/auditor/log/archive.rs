@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use auditor::log::archive::{Archive as Kept, Followed};
+use auditor::log::archive::{Archive as LogArchive, Followed};
 use auditor::log::folder::Folder;
 use auditor::log::source::Source;
 use clap::Args;
@@ -51,7 +51,8 @@ impl Archive {
         if is_secret {
             files::restrict_folder(&self.folder)?;
         }
-        let (archive, from) = fill(&self.folder, &sources, pin, ActivationProof::ByReceipt).await?;
+        let (archive, old_size) =
+            fill(&self.folder, &sources, pin, ActivationProof::ByReceipt).await?;
         if let Some(zone) = time_zone::read(self.from.as_deref(), &self.remote.network).await {
             time_zone::write(&Folder::at(&self.folder), &zone).or_unwritable(&self.folder)?;
         }
@@ -69,23 +70,23 @@ impl Archive {
         }
         let tree = archive.tree();
         let (folder, leaves) = (self.folder.display().to_string(), tree.size().get());
-        let new = leaves.saturating_sub(from);
+        let new_leaves = leaves.saturating_sub(old_size);
         let root = tree.root_at(tree.size()).map(|root| root.to_hex());
-        let archived = json!({
+        let value = json!({
             "folder": folder,
             "leaves": leaves,
-            "new": new,
+            "new": new_leaves,
             "results_page": page.is_ok(),
             "root": root.unwrap_or_default(),
         });
-        output.result("tally.log-archived/v1", &archived, || {
+        output.result("tally.log-archived/v1", &value, || {
             let page = page.as_ref().ok().filter(|()| !is_secret).map(|()| {
                 format!(
                     "\n`{folder}/index.html` is the results page; put the folder on a web server"
                 )
             });
             format!(
-                "{leaves} leaves in `{folder}`, {new} of them new{}",
+                "{leaves} leaves in `{folder}`, {new_leaves} of them new{}",
                 page.unwrap_or_default()
             )
         })
@@ -97,14 +98,14 @@ pub(in crate::cli) async fn fill(
     path: &Path,
     sources: &[Source],
     pin: receipt::Fingerprint,
-    in_force: ActivationProof,
-) -> Outcome<(Kept, u64)> {
+    proof: ActivationProof,
+) -> Outcome<(LogArchive, u64)> {
     let folder = Folder::at(path);
-    let (bundle, election) = source::bundle(sources, pin, in_force).await?;
-    let mut archive = Kept::open(folder.clone())
+    let (bundle, election) = source::bundle(sources, pin, proof).await?;
+    let mut archive = LogArchive::open(folder.clone())
         .or_fail(Exit::Invalid, format!("`{}` is damaged", path.display()))
         .advise("archive into an empty folder")?;
-    let before = archive.tree().size().get();
+    let old_size = archive.tree().size().get();
     let mut failure = Failure::new(Exit::NoAnswer, "no source sent the log");
     for source in sources {
         match archive.follow(source, &election).await {
@@ -112,7 +113,7 @@ pub(in crate::cli) async fn fill(
                 archive
                     .write_bundle(&bundle, &election)
                     .map_err(|error| source::failure(&folder, &source.name(), &error))?;
-                return Ok((archive, before));
+                return Ok((archive, old_size));
             }
             Ok(Followed::Nothing) => {
                 failure.exit = Exit::CannotVerify;

@@ -94,10 +94,10 @@ impl Monitor {
             for event in &events {
                 print_event(event, &mut last_events, output)?;
             }
-            let forked = events
+            let has_fork = events
                 .iter()
                 .any(|event| matches!(event, Event::Forked { .. }));
-            if forked || self.once {
+            if has_fork || self.once {
                 return Ok(exit_code(&events));
             }
             clock.sleep(Duration::from_secs(self.every.max(1))).await;
@@ -130,8 +130,8 @@ fn print_event(
     let line = event_json(event);
     let field = |name: &str| line.get(name).map(Value::to_string).unwrap_or_default();
     if line.get("source").is_some() {
-        let signature = format!("{}{}{}", field("event"), field("size"), event.is_unproven());
-        if last_events.insert(field("source"), signature.clone()) == Some(signature) {
+        let event_key = format!("{}{}{}", field("event"), field("size"), event.is_unproven());
+        if last_events.insert(field("source"), event_key.clone()) == Some(event_key) {
             return Ok(());
         }
     }
@@ -177,15 +177,15 @@ fn event_json(event: &Event) -> Value {
         }),
         Event::Forked {
             source,
-            sizes: (ours, theirs),
+            sizes: (our_size, their_size),
             evidence,
         } => json!({
             "event": "forked",
             "source": source,
-            "size": theirs.get(),
+            "size": their_size.get(),
             "evidence": evidence.display().to_string(),
             "text": format!(
-                "{source}: FORKED. Its checkpoint of {theirs} leaves and the archive's of {ours} \
+                "{source}: FORKED. Its checkpoint of {their_size} leaves and the archive's of {our_size} \
                  belong to different logs; both are in `{}`",
                 evidence.display()
             ),

@@ -51,13 +51,13 @@ pub(super) enum PageError {
 /// The documents that this run has written. Each replaces its predecessor, so a web server never lacks one.
 struct Documents<'f> {
     folder: &'f Folder,
-    written: HashSet<PathBuf>,
+    paths: HashSet<PathBuf>,
 }
 
 impl Documents<'_> {
     fn write(&mut self, name: &str, bytes: &[u8]) -> io::Result<()> {
         let name = format!("{RESULTS}/{name}");
-        self.written.insert(self.folder.path().join(&name));
+        self.paths.insert(self.folder.path().join(&name));
         self.folder.write(&name, bytes)
     }
 
@@ -66,13 +66,13 @@ impl Documents<'_> {
     }
 
     /// The documents of an earlier run may have figures that are withheld now.
-    fn remove_others(&self) -> io::Result<()> {
+    fn remove_stale(&self) -> io::Result<()> {
         let files = WalkDir::new(self.folder.path().join(RESULTS))
             .into_iter()
             .flatten();
-        let mut old =
-            files.filter(|it| !it.file_type().is_dir() && !self.written.contains(it.path()));
-        old.try_for_each(|it| std::fs::remove_file(it.path()))
+        let mut stale_files =
+            files.filter(|it| !it.file_type().is_dir() && !self.paths.contains(it.path()));
+        stale_files.try_for_each(|it| std::fs::remove_file(it.path()))
     }
 }
 
@@ -80,7 +80,7 @@ impl Documents<'_> {
 pub(super) fn write(folder: &Folder, pin: Fingerprint) -> Result<(), PageError> {
     let mut documents = Documents {
         folder,
-        written: HashSet::new(),
+        paths: HashSet::new(),
     };
     let mut write_all = || {
         let (bundle, election) = packed::open(folder, Some(pin))?;
@@ -90,7 +90,7 @@ pub(super) fn write(folder: &Folder, pin: Fingerprint) -> Result<(), PageError> 
         })?
     };
     let as_of = write_all();
-    documents.remove_others()?;
+    documents.remove_stale()?;
     let as_of = as_of?;
     let html = PageFiles::get("board.html").ok_or(PageError::NotBuilt)?;
     for (name, file) in uncompressed_files().filter(|(name, _)| name.starts_with("assets/")) {
@@ -124,26 +124,26 @@ fn write_documents<T: Tables>(
     };
     write_lists(documents, "", view, &history)?;
     let contests = view.contests()?;
-    for part in &contests {
-        if let Some(id) = part.contest() {
+    for contest_view in &contests {
+        if let Some(id) = contest_view.contest() {
             let prefix = format!("contest/{id}/");
-            write_lists(documents, &prefix, part, &history)?;
-            write_tables(documents, &prefix, part, as_of)?;
+            write_lists(documents, &prefix, contest_view, &history)?;
+            write_tables(documents, &prefix, contest_view, as_of)?;
         }
     }
     if view.shared_rules()?.is_some_and(|it| it.has_contests()) {
         documents.write_json("contests", &Contests::read(view, &history.colours)?)?;
     }
-    if let Some(worth) = Worth::read(view)? {
-        for unit in worth.roster.units() {
+    if let Some(weights) = Worth::read(view)? {
+        for unit in weights.roster.units() {
             let name = format!("precinct/{}", unit.id);
-            documents.write_json(&name, &Precinct::with_worth(view, &worth, &unit.id)?)?;
+            documents.write_json(&name, &Precinct::with_worth(view, &weights, &unit.id)?)?;
         }
     }
     write_codes(documents, view)?;
     // As on a node, a table without the name of a contest is that of the first.
-    let first = contests.first().unwrap_or(view);
-    write_tables(documents, "", first, as_of)
+    let first_contest = contests.first().unwrap_or(view);
+    write_tables(documents, "", first_contest, as_of)
 }
 
 /// Writes the codes of all leaves about a precinct. They are split by their first symbol, so that a phone reads few.
@@ -162,8 +162,8 @@ fn write_codes<T: Tables>(
             file.insert(code.replace('-', ""), (unit.to_string(), index));
         }
     }
-    for (symbol, codes) in files {
-        documents.write_json(&format!("codes/{symbol}"), &codes)?;
+    for (initial, codes) in files {
+        documents.write_json(&format!("codes/{initial}"), &codes)?;
     }
     Ok(())
 }
@@ -226,8 +226,8 @@ fn corrections<T: Tables>(view: &View<'_, T>) -> Result<CorrectionLog, Fault> {
     for leaf in (0..view.tree_size()?.get()).map(LeafIndex::new) {
         let changes = view.unit_changes(leaf)?;
         for change in changes.iter().filter(|it| it.before.head.is_some()) {
-            let claimed = view.changes(leaf, 1)?.pop().and_then(|it| it.claimed);
-            log.add(view, (leaf, claimed.unwrap_or_default().get()), change)?;
+            let claimed_time = view.changes(leaf, 1)?.pop().and_then(|it| it.claimed);
+            log.add(view, (leaf, claimed_time.unwrap_or_default().get()), change)?;
         }
     }
     Ok(log)

@@ -40,10 +40,9 @@ pub(in crate::cli) fn sources(
 
 /// Connects to the web servers at these addresses. If `--ca` is given, it verifies their certificates.
 pub(super) fn web_servers(addresses: &[String], network: &Network) -> Outcome<Vec<Web>> {
-    let authority = network.ca.as_deref().map(files::read).transpose()?;
+    let ca_pem = network.ca.as_deref().map(files::read).transpose()?;
     let open = |address: &String| {
-        Web::open(address, authority.as_deref())
-            .or_fail(Exit::Usage, "cannot set up the connection")
+        Web::open(address, ca_pem.as_deref()).or_fail(Exit::Usage, "cannot set up the connection")
     };
     addresses.iter().map(open).collect()
 }
@@ -78,7 +77,7 @@ pub(in crate::cli) enum ActivationProof {
 pub(in crate::cli) async fn bundle(
     sources: &[Source],
     pin: Fingerprint,
-    in_force: ActivationProof,
+    proof: ActivationProof,
 ) -> Outcome<(Bundle, Election)> {
     let mut failure = Failure::new(Exit::NoAnswer, "no source sent the election bundle");
     for source in sources {
@@ -92,7 +91,7 @@ pub(in crate::cli) async fn bundle(
         match Election::open(&bundle, pin) {
             Ok(election) => {
                 let (bundle, election) = source.shown(bundle, election).await;
-                let election = match in_force {
+                let election = match proof {
                     ActivationProof::ByReceipt => election,
                     ActivationProof::ByReplay => {
                         Election::open(&without_receipts(&bundle), pin).unwrap_or(election)
@@ -115,11 +114,11 @@ pub(in crate::cli) async fn bundle(
 /// The bundle without its receipts, so that each version takes effect at its stated leaf. The replay of the leaves
 /// checks this.
 fn without_receipts(bundle: &Bundle) -> Bundle {
-    let mut stripped = bundle.clone();
-    for bundled in &mut stripped.manifests {
-        bundled.receipt = None;
+    let mut copy = bundle.clone();
+    for manifest in &mut copy.manifests {
+        manifest.receipt = None;
     }
-    stripped
+    copy
 }
 
 /// The failure if an archive was not written. If the log was forked, it saves both checkpoints as evidence.

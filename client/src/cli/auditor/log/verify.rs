@@ -107,11 +107,11 @@ impl VerifiedLog {
             "units_reported": self.verified.reported,
             "units_held": self.verified.held,
             "statewide": self.verified.statewide.iter().map(row).collect::<Vec<_>>(),
-            "sentences": self.sentences(trust),
+            "sentences": self.verdict_lines(trust),
         });
-        let contests = rules.parts().filter_map(|part| {
-            let contest = part.contest()?;
-            let rows: Value = self.rows_of(part).map(|row| row_json(part, &row)).collect();
+        let contests = rules.parts().filter_map(|contest_rules| {
+            let contest = contest_rules.contest()?;
+            let rows: Value = self.rows_of(contest_rules).map(|row| row_json(contest_rules, &row)).collect();
             Some(json!({ "contest": contest.id.as_str(), "contest_name": contest.name, "statewide": rows }))
         });
         if let Some(fields) = verdict.as_object_mut().filter(|_| rules.has_contests()) {
@@ -131,7 +131,7 @@ impl VerifiedLog {
         };
         format!(
             "{}\nroot {}\ncosigned by {}\n{} units reported, {} under review{canary}\n{}",
-            self.sentences(trust).join("\n"),
+            self.verdict_lines(trust).join("\n"),
             verified.root.to_hex(),
             self.signers().join(", "),
             verified.reported,
@@ -142,10 +142,15 @@ impl VerifiedLog {
 
     /// One table, or one for each contest below its name.
     fn totals(&self) -> String {
-        let tables = self.election.latest().rules().parts().map(|part| {
-            let rows: Vec<ResultRow> = self.rows_of(part).collect();
-            let table = contest_totals(part, &rows, Equivalents::Published, ToString::to_string);
-            match part.contest() {
+        let tables = self.election.latest().rules().parts().map(|contest_rules| {
+            let rows: Vec<ResultRow> = self.rows_of(contest_rules).collect();
+            let table = contest_totals(
+                contest_rules,
+                &rows,
+                Equivalents::Published,
+                ToString::to_string,
+            );
+            match contest_rules.contest() {
                 Some(contest) => format!("\n{} ({})\n{table}", contest.name, contest.id),
                 None => table,
             }
@@ -154,9 +159,9 @@ impl VerifiedLog {
     }
 
     /// The totals of one part's candidates, with the ids that they have there.
-    fn rows_of(&self, part: &Rules) -> impl Iterator<Item = ResultRow> {
+    fn rows_of(&self, contest_rules: &Rules) -> impl Iterator<Item = ResultRow> {
         self.verified.statewide.iter().filter_map(|row| {
-            let group = Some(part.part_group(row.group.as_ref()?)?);
+            let group = Some(contest_rules.part_group(row.group.as_ref()?)?);
             Some(ResultRow {
                 group,
                 ..row.clone()
@@ -169,7 +174,7 @@ impl VerifiedLog {
         signers.map(|(name, _)| name.as_str()).collect()
     }
 
-    fn sentences(&self, trust: &Trust) -> Vec<String> {
+    fn verdict_lines(&self, trust: &Trust) -> Vec<String> {
         let (leaves, manifest) = (self.verified.size, self.verified.manifest);
         let cosigners = match self.verified.level {
             Level::Receipt => "a majority of the nodes",
@@ -185,8 +190,8 @@ impl VerifiedLog {
         let edits = edits.map(|edit| edit.words(self.election.latest().rules()));
         sentences.extend(edits.map(|edit| format!("\u{2013} Amended by the authority, {edit}.")));
         if trust.fingerprint.is_none() {
-            let unpinned = "\u{2013} No fingerprint was given: whether this is the election you mean was not checked.";
-            sentences.push(unpinned.to_owned());
+            let remark = "\u{2013} No fingerprint was given: whether this is the election you mean was not checked.";
+            sentences.push(remark.to_owned());
         }
         sentences
     }
@@ -207,9 +212,9 @@ pub(in crate::cli) fn election_of(folder: &Folder, trust: &Trust) -> Outcome<(Bu
     let opened = if folder.bundle().is_dir() || trust.bundle.is_none() {
         packed::open(folder, trust::pin(trust)?)
     } else {
-        let given = trust::open_folder(trust)?;
-        let pin = Fingerprint::of(*given.election.genesis());
-        packed::open_with(folder, &given.bundle, pin).map(|election| (given.bundle, election))
+        let saved = trust::open_folder(trust)?;
+        let pin = Fingerprint::of(*saved.election.genesis());
+        packed::open_with(folder, &saved.bundle, pin).map(|election| (saved.bundle, election))
     };
     opened.map_err(|error| verify_failure(folder.path(), &error))
 }
@@ -217,28 +222,28 @@ pub(in crate::cli) fn election_of(folder: &Folder, trust: &Trust) -> Outcome<(Bu
 /// The failure for a log that is not valid or cannot be verified.
 pub(in crate::cli) fn verify_failure(path: &Path, error: &VerifyError) -> Failure {
     let folder: PathBuf = path.to_owned();
-    let invalid = format!("the log in `{}` is not valid", folder.display());
-    let unverifiable = format!("the log in `{}` cannot be verified", folder.display());
+    let invalid_text = format!("the log in `{}` is not valid", folder.display());
+    let unverifiable_text = format!("the log in `{}` cannot be verified", folder.display());
     match error {
         VerifyError::File(FileError::Unreadable { .. }) => {
-            Failure::new(Exit::CannotVerify, unverifiable).because(error)
+            Failure::new(Exit::CannotVerify, unverifiable_text).because(error)
         }
-        VerifyError::NoCheckpoint => Failure::new(Exit::CannotVerify, unverifiable)
+        VerifyError::NoCheckpoint => Failure::new(Exit::CannotVerify, unverifiable_text)
             .because(error)
             .advise("there is one when a majority of the nodes has cosigned; try again"),
-        VerifyError::NewerBundle => Failure::new(Exit::CannotVerify, unverifiable)
+        VerifyError::NewerBundle => Failure::new(Exit::CannotVerify, unverifiable_text)
             .because(error)
             .advise("`tally election bundle DIR` fetches the newest bundle"),
-        VerifyError::NewerProgram { .. } => Failure::new(Exit::CannotVerify, unverifiable)
+        VerifyError::NewerProgram { .. } => Failure::new(Exit::CannotVerify, unverifiable_text)
             .because(error)
             .advise(trust::UPDATE_ADVICE),
         VerifyError::File(FileError::Wrong { .. })
         | VerifyError::Rules { .. }
-        | VerifyError::Bundle(_) => Failure::new(Exit::Invalid, invalid)
+        | VerifyError::Bundle(_) => Failure::new(Exit::Invalid, invalid_text)
             .because(error)
             .advise("keep this log and your receipts; they prove what was changed"),
         VerifyError::Fault(_) | VerifyError::Stopped => {
-            Failure::new(Exit::Failed, unverifiable).because(error)
+            Failure::new(Exit::Failed, unverifiable_text).because(error)
         }
     }
 }

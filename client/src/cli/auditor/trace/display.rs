@@ -18,7 +18,7 @@ impl TracedUnit {
             .with_rows(self.unit.groups.iter().map(|it| (&it.group, &it.name)))
             .with_rows(wire.contests.iter().map(|it| (&it.id, &it.name)));
         let story = wire.story.as_ref().map(|it| story::lines(it, wording));
-        let parts = [
+        let sections = [
             Some(self.heading(election)),
             self.contests(),
             Some(self.figures(wording)),
@@ -28,7 +28,7 @@ impl TracedUnit {
             }),
             section("Findings", &wire.findings, |it| finding_text(it, wording)),
             self.other_records(),
-            self.paper(),
+            self.paper_text(),
             section("Disputes", &wire.disputes, |it| dispute_text(it, wording)),
             section("Sheets from reviewers", &wire.counted_again, |it| {
                 recount_text(it, wording)
@@ -38,7 +38,11 @@ impl TracedUnit {
             }),
             Some(self.receipt.to_text()),
         ];
-        parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
+        sections
+            .into_iter()
+            .flatten()
+            .collect::<Vec<_>>()
+            .join("\n\n")
     }
 
     fn other_records(&self) -> Option<String> {
@@ -65,7 +69,7 @@ impl TracedUnit {
         })
     }
 
-    fn paper(&self) -> Option<String> {
+    fn paper_text(&self) -> Option<String> {
         let state = PaperState::parse(&self.wire.paper)?;
         (state != PaperState::Missing).then(|| format!("Paper: {state}"))
     }
@@ -95,7 +99,7 @@ impl TracedUnit {
         } else {
             "; no longer on the roster"
         };
-        let released = if self.unit.released {
+        let publication = if self.unit.released {
             "published"
         } else {
             "not published"
@@ -107,7 +111,7 @@ impl TracedUnit {
             format!(", {marks}")
         };
         format!(
-            "{rehearsal}{}  {} ({area}){roster_note}\n{}{marks}; {released}; log of {} leaves",
+            "{rehearsal}{}  {} ({area}){roster_note}\n{}{marks}; {publication}; log of {} leaves",
             self.unit.unit,
             self.unit.name,
             describe::state_text(&self.unit.standing),
@@ -116,11 +120,11 @@ impl TracedUnit {
     }
 
     /// Where the figures that count come from.
-    fn source(&self) -> String {
+    fn source_text(&self) -> String {
         let mut recounts = self.wire.counted_again.iter();
         let is_recount =
             recounts.any(|it| it.kind == "recount" && it.leaf_index == self.wire.figures_leaf);
-        let origin = match self.wire.origin.as_str() {
+        let source = match self.wire.origin.as_str() {
             "submitted" => "as reported",
             "taken" => "chosen by reviewers",
             "adopted" if is_recount => "counted again",
@@ -128,7 +132,7 @@ impl TracedUnit {
             other => other,
         };
         let (leaf, number) = (self.wire.figures_leaf, self.unit.seq);
-        format!("Figures of leaf {leaf} ({origin}, report {number})")
+        format!("Figures of leaf {leaf} ({source}, report {number})")
     }
 
     /// The sheet's figures.
@@ -138,23 +142,24 @@ impl TracedUnit {
             return "this precinct has no current report".to_owned();
         }
         if unit.groups.iter().all(|row| !row.sde.is_empty()) {
-            return self.award(wording);
+            return self.award_table(wording);
         }
         // The room first, then the groups.
-        let (room, groups): (Vec<_>, Vec<_>) =
+        let (room_rows, groups): (Vec<_>, Vec<_>) =
             unit.groups.iter().partition(|row| row.group.is_empty());
         // A contest's own row has numbers, but no result.
         let is_contest = |id: &str| self.wire.contests.iter().any(|it| it.id == id);
-        let is_whole = self.wire.contest.is_empty();
+        let is_all_contests = self.wire.contest.is_empty();
         let groups = groups.into_iter();
-        let groups = groups.filter(|row| has_figures(row) || is_whole && is_contest(&row.group));
-        let rows = room.into_iter().chain(groups);
-        let rows: Vec<String> = rows.map(|row| counted_row(row, wording)).collect();
-        format!("{}\n  {}", self.source(), rows.join("\n  "))
+        let groups =
+            groups.filter(|row| has_figures(row) || is_all_contests && is_contest(&row.group));
+        let rows = room_rows.into_iter().chain(groups);
+        let rows: Vec<String> = rows.map(|row| numbers_text(row, wording)).collect();
+        format!("{}\n  {}", self.source_text(), rows.join("\n  "))
     }
 
     /// The alignments and the delegates, as reported and by the rules.
-    fn award(&self, wording: &Wording) -> String {
+    fn award_table(&self, wording: &Wording) -> String {
         let unit = &self.unit;
         let header = [
             "name",
@@ -165,13 +170,13 @@ impl TracedUnit {
             "worth",
         ];
         let row = |row: &v1::GroupResult| {
-            let by_rules = recomputed_delegates(unit, row);
+            let delegates = recomputed_delegates(unit, row);
             [
                 wording.row(&row.group).to_owned(),
                 row.first_alignment.to_string(),
                 row.final_alignment.to_string(),
                 row.delegates.to_string(),
-                by_rules.map_or_else(|| "-".to_owned(), |count| count.to_string()),
+                delegates.map_or_else(|| "-".to_owned(), |count| count.to_string()),
                 row.sde.clone(),
             ]
         };
@@ -186,7 +191,7 @@ impl TracedUnit {
         };
         format!(
             "{}: {} people elect {}{undecided}\n{}",
-            self.source(),
+            self.source_text(),
             unit.attendees,
             unit.elects,
             table(header, rows)
@@ -217,12 +222,12 @@ impl ReceiptState {
 }
 
 fn finding_text(finding: &v1::Finding, wording: &Wording) -> String {
-    let settled = finding.settled_by.map(|leaf| format!(" by leaf {leaf}"));
-    let (settled, text) = (
-        settled.unwrap_or_default(),
+    let settlement = finding.settled_by.map(|leaf| format!(" by leaf {leaf}"));
+    let (settlement, text) = (
+        settlement.unwrap_or_default(),
         findings::describe(finding, wording),
     );
-    format!("{}{settled}: {text}", finding.state)
+    format!("{}{settlement}: {text}", finding.state)
 }
 
 fn dispute_text(dispute: &v1::Dispute, wording: &Wording) -> String {
@@ -243,17 +248,17 @@ fn dispute_text(dispute: &v1::Dispute, wording: &Wording) -> String {
     )
 }
 
-fn recount_text(count: &v1::CountedAgain, wording: &Wording) -> String {
-    let effect = if count.adopted {
+fn recount_text(recount: &v1::CountedAgain, wording: &Wording) -> String {
+    let effect = if recount.adopted {
         "replaced the report"
     } else {
         "does not count"
     };
-    let groups = count.groups.iter().filter(|row| has_figures(row));
-    let groups: Vec<String> = groups.map(|row| short_row(row, wording)).collect();
+    let groups = recount.groups.iter().filter(|row| has_figures(row));
+    let groups: Vec<String> = groups.map(|row| row_summary(row, wording)).collect();
     let v1::CountedAgain {
         kind, leaf_index, ..
-    } = count;
+    } = recount;
     format!(
         "{kind} in leaf {leaf_index} ({effect}): {}",
         groups.join(", ")
@@ -270,8 +275,8 @@ fn entry_text(entry: &v1::TrailEntry, own_unit: &str, wording: &Wording) -> Stri
     let (leaf, act) = (entry.leaf_index, act_name(entry));
     let note = Leaf::parse_entry(&entry.note).ok().map(|(note, _)| note);
     let unit = note.as_ref().and_then(Leaf::unit);
-    let other = unit.filter(|unit| unit.as_str() != own_unit);
-    let of_unit = other
+    let other_unit = unit.filter(|unit| unit.as_str() != own_unit);
+    let unit_text = other_unit
         .map(|unit| format!(" of precinct {unit}"))
         .unwrap_or_default();
     // A certification's reason is a hash.
@@ -280,13 +285,13 @@ fn entry_text(entry: &v1::TrailEntry, own_unit: &str, wording: &Wording) -> Stri
     let reason = reason.map(|reason| format!("\"{reason}\""));
     let effects = entry.effects.iter().map(|it| effect_text(it));
     let details: Vec<&str> = effects.chain(reason.as_deref()).collect();
-    let at = match entry.claimed_time {
+    let time_text = match entry.claimed_time {
         0 => String::new(),
         seconds => format!(" ({})", wording.time(UnixSeconds::new(seconds))),
     };
     let colon = if details.is_empty() { "" } else { ": " };
     format!(
-        "leaf {leaf} {act}{of_unit} by {signer_text}{at}{colon}{}",
+        "leaf {leaf} {act}{unit_text} by {signer_text}{time_text}{colon}{}",
         details.join(", ")
     )
 }
@@ -355,7 +360,7 @@ fn section<T>(title: &str, items: &[T], line: impl Fn(&T) -> String) -> Option<S
 }
 
 /// A row of counted votes, such as `Romney: early 12, hall 17`. The row of the room has no name.
-fn counted_row(row: &v1::GroupResult, wording: &Wording) -> String {
+fn numbers_text(row: &v1::GroupResult, wording: &Wording) -> String {
     let numbers = row.numbers.iter();
     let numbers: Vec<String> = numbers
         .map(|(id, number)| format!("{} {number}", wording.column(id)))
@@ -368,7 +373,7 @@ fn counted_row(row: &v1::GroupResult, wording: &Wording) -> String {
 }
 
 /// `Biden 12/15/2` for first alignment, final alignment and delegates, or `Biden 12` for votes.
-fn short_row(row: &v1::GroupResult, wording: &Wording) -> String {
+fn row_summary(row: &v1::GroupResult, wording: &Wording) -> String {
     let name = wording.row(&row.group);
     if row.sde.is_empty() {
         return format!("{name} {}", row.result);
@@ -382,8 +387,8 @@ fn short_row(row: &v1::GroupResult, wording: &Wording) -> String {
 /// The group's delegates by the rules.
 fn recomputed_delegates(unit: &v1::UnitResult, row: &v1::GroupResult) -> Option<u64> {
     let mut rows = unit.recomputed.iter();
-    let found = rows.find(|other| other.group == row.group);
-    found.map(|row| row.delegates)
+    let matching_row = rows.find(|other| other.group == row.group);
+    matching_row.map(|row| row.delegates)
 }
 
 #[cfg(test)]

@@ -9,13 +9,13 @@ use crate::cli::shared::{Wording, findings};
 pub(super) fn lines(story: &v1::Story, wording: &Wording) -> Vec<String> {
     let line = |event: &v1::StoryEvent| {
         let time = wording.time(UnixSeconds::new(event.time));
-        let end = match event.reason.as_str() {
+        let ending = match event.reason.as_str() {
             "" => ".".to_owned(),
             reason => format!(": \"{reason}\""),
         };
-        format!("{time}: {}{end}", sentence(event, wording))
+        format!("{time}: {}{ending}", sentence(event, wording))
     };
-    let last = match story.certification.as_str() {
+    let closing_line = match story.certification.as_str() {
         "none" if !story.events.is_empty() => Some("The result is not certified yet."),
         "changed" => Some("The current numbers are not the certified ones."),
         _ => None,
@@ -24,12 +24,12 @@ pub(super) fn lines(story: &v1::Story, wording: &Wording) -> Vec<String> {
         .events
         .iter()
         .map(line)
-        .chain(last.map(str::to_owned))
+        .chain(closing_line.map(str::to_owned))
         .collect()
 }
 
 fn sentence(event: &v1::StoryEvent, wording: &Wording) -> String {
-    let who = match (event.by.as_str(), event.signers) {
+    let actor = match (event.by.as_str(), event.signers) {
         ("chair", _) => "The chair",
         ("secretary", _) => "The secretary",
         ("paper", _) => "The signed paper",
@@ -46,7 +46,7 @@ fn sentence(event: &v1::StoryEvent, wording: &Wording) -> String {
         .iter()
         .map(|it| format!("{} from {} to {}", name(it), it.before, it.after));
     let changes = changes.collect::<Vec<_>>().join("; ");
-    let what = match event.kind.as_str() {
+    let action = match event.kind.as_str() {
         "reported" => "sent the report",
         "corrected" | "changed" if !changes.is_empty() => &format!("changed {changes}"),
         "corrected" | "changed" => "decided which numbers count",
@@ -72,7 +72,7 @@ fn sentence(event: &v1::StoryEvent, wording: &Wording) -> String {
         "doubted" => return "A key that had signed was reported stolen".to_owned(),
         "closed" => return "The precinct was closed or merged".to_owned(),
         "certified" => return "Two publishers certified the result".to_owned(),
-        later => later,
+        unknown_kind => unknown_kind,
     };
-    format!("{who} {what}")
+    format!("{actor} {action}")
 }

@@ -2,17 +2,17 @@
 
 use super::{GuideFacts, Section, Sheet, answers, facts, steps, with_contests, with_embargo};
 
-pub(super) fn sheets(guide: &GuideFacts) -> [Sheet; 2] {
-    const EMBARGO: [&str; 2] = [
+pub(super) fn pages(guide: &GuideFacts) -> [Sheet; 2] {
+    const EMBARGO_ADVICE: [&str; 2] = [
         "Share no numbers and no receipt until the results page shows figures.",
         "No comparta números ni recibos hasta que se publiquen los resultados.",
     ];
-    const CONTESTS: [&str; 2] = [
+    const CONTESTS_ADVICE: [&str; 2] = [
         "Copy every contest on your paper sheet. Sign and send them together.",
         "Copie todas las contiendas de su hoja. Fírmelas y envíelas juntas.",
     ];
-    let sheets = with_contests([english(guide), spanish(guide)], guide, CONTESTS);
-    with_embargo(sheets, guide, EMBARGO)
+    let pages = with_contests([english(guide), spanish(guide)], guide, CONTESTS_ADVICE);
+    with_embargo(pages, guide, EMBARGO_ADVICE)
 }
 
 fn english(guide: &GuideFacts) -> Sheet {
@@ -20,7 +20,7 @@ fn english(guide: &GuideFacts) -> Sheet {
         title: "How to report the results of your precinct".to_owned(),
         facts: facts([
             ("Election", &guide.election),
-            ("Page", &guide.report),
+            ("Page", &guide.report_url),
             ("Headquarters", &guide.telephone),
         ]),
         sections: vec![
@@ -41,7 +41,7 @@ fn english(guide: &GuideFacts) -> Sheet {
                     "Photograph the paper sheet with the same page, with all four black corners. Keep the sheet for headquarters.",
                     &format!(
                         "Cut out the stub. Tomorrow, type its code at {}/check to see whether your numbers count.",
-                        guide.results
+                        guide.results_url
                     ),
                 ],
             ),
@@ -74,7 +74,7 @@ fn spanish(guide: &GuideFacts) -> Sheet {
         title: "Cómo reportar los resultados de su precinto".to_owned(),
         facts: facts([
             ("Elección", &guide.election),
-            ("Página", &guide.report),
+            ("Página", &guide.report_url),
             ("Sede", &guide.telephone),
         ]),
         sections: vec![
@@ -95,7 +95,7 @@ fn spanish(guide: &GuideFacts) -> Sheet {
                     "Tome una foto de la hoja con la misma página, con las cuatro esquinas negras. Guarde la hoja para la sede.",
                     &format!(
                         "Recorte el talón. Mañana escriba su código en {}/check para ver si sus números cuentan.",
-                        guide.results
+                        guide.results_url
                     ),
                 ],
             ),
@@ -217,18 +217,18 @@ mod tests {
         let guide = GuideFacts {
             embargo: None,
             election: String::new(),
-            results: String::new(),
-            report: String::new(),
-            desk: String::new(),
+            results_url: String::new(),
+            report_url: String::new(),
+            desk_url: String::new(),
             telephone: String::new(),
             has_contests: false,
         };
-        let pages = [
+        let sources = [
             include_str!("../../../../web/src/shared/words/report/en.ts"),
             include_str!("../../../../web/src/shared/words/report/es.ts"),
         ];
         let later = include_str!("../../../../web/src/report/headquarters-words.ts");
-        for (sheet, page) in sheets(&guide).iter().zip(pages) {
+        for (sheet, page) in pages(&guide).iter().zip(sources) {
             let page = [page, later].concat();
             let said = &sheet.sections[2].items;
             assert_eq!(said.len(), 6);

@@ -2,28 +2,28 @@
 
 use super::{GuideFacts, Sheet, facts, steps, with_contests, with_embargo};
 
-pub(super) fn sheets(guide: &GuideFacts) -> [Sheet; 2] {
-    const EMBARGO: [&str; 2] = [
+pub(super) fn pages(guide: &GuideFacts) -> [Sheet; 2] {
+    const EMBARGO_ADVICE: [&str; 2] = [
         "No figure leaves headquarters until the results page shows figures.",
         "Ninguna cifra sale de la sede hasta que se publiquen los resultados.",
     ];
-    const CONTESTS: [&str; 2] = [
+    const CONTESTS_ADVICE: [&str; 2] = [
         "Name each contest before its figures. One call reports all of them.",
         "Nombre cada contienda antes de sus cifras. Una llamada reporta todas.",
     ];
-    let sheets = with_contests([english(guide), spanish(guide)], guide, CONTESTS);
-    with_embargo(sheets, guide, EMBARGO)
+    let pages = with_contests([english(guide), spanish(guide)], guide, CONTESTS_ADVICE);
+    with_embargo(pages, guide, EMBARGO_ADVICE)
 }
 
 fn english(guide: &GuideFacts) -> Sheet {
-    let results = &guide.results;
+    let results = &guide.results_url;
     let press_advice =
         format!("Give no figures to reporters. Tell them: “The results are at {results}.”");
     Sheet {
         title: "How to take reports at headquarters".to_owned(),
         facts: facts([
             ("Election", &guide.election),
-            ("Page", &guide.desk),
+            ("Page", &guide.desk_url),
             ("Chairs call", &guide.telephone),
         ]),
         sections: vec![
@@ -75,14 +75,14 @@ fn english(guide: &GuideFacts) -> Sheet {
 }
 
 fn spanish(guide: &GuideFacts) -> Sheet {
-    let results = &guide.results;
+    let results = &guide.results_url;
     let press_advice =
         format!("No dé cifras a periodistas. Dígales: «Los resultados están en {results}.»");
     Sheet {
         title: "Cómo recibir reportes en la sede".to_owned(),
         facts: facts([
             ("Elección", &guide.election),
-            ("Página", &guide.desk),
+            ("Página", &guide.desk_url),
             ("Los presidentes llaman al", &guide.telephone),
         ]),
         sections: vec![

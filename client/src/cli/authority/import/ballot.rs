@@ -17,8 +17,8 @@ pub(crate) enum Defaults {
 
 impl Defaults {
     /// The value of a pair of flags such as `--canary` and `--no-canary`.
-    fn choose(self, on: bool, off: bool) -> bool {
-        on || !off && self == Self::Recommended
+    fn is_enabled(self, on_flag: bool, off_flag: bool) -> bool {
+        on_flag || !off_flag && self == Self::Recommended
     }
 }
 
@@ -62,21 +62,21 @@ enum Order {
 
 impl BallotOptions {
     pub(super) fn has_canary(&self, defaults: Defaults) -> bool {
-        defaults.choose(self.canary, self.no_canary)
+        defaults.is_enabled(self.canary, self.no_canary)
     }
 
-    pub(super) const fn names_canary(&self) -> bool {
+    pub(super) const fn has_canary_flag(&self) -> bool {
         self.canary || self.no_canary
     }
 
     /// An earlier ballot with the changes that the options ask for.
-    pub(super) fn apply_to(&self, earlier: Ballot) -> Ballot {
+    pub(super) fn apply_to(&self, previous: Ballot) -> Ballot {
         Ballot {
-            title: self.title.clone().or(earlier.title),
-            blank: self.blank_ballots || earlier.blank && !self.no_blank_ballots,
-            write_ins: self.write_ins || earlier.write_ins && !self.no_write_ins,
+            title: self.title.clone().or(previous.title),
+            blank: self.blank_ballots || previous.blank && !self.no_blank_ballots,
+            write_ins: self.write_ins || previous.write_ins && !self.no_write_ins,
             keeps_order: self.order != Some(Order::Surname),
-            has_votes_only: self.votes_only || earlier.has_votes_only && !self.blank_ballots,
+            has_votes_only: self.votes_only || previous.has_votes_only && !self.blank_ballots,
         }
     }
 
@@ -119,7 +119,7 @@ impl BallotOptions {
             }
             (None, Defaults::Recommended, None) => Some(default_title(night).to_owned()),
         };
-        let write_ins = defaults.choose(self.write_ins, self.no_write_ins || night.awards());
+        let write_ins = defaults.is_enabled(self.write_ins, self.no_write_ins || night.awards());
         if !write_ins
             && !night.awards()
             && let Some(name) = candidates.iter().find(|name| is_write_ins(name))
@@ -130,10 +130,10 @@ impl BallotOptions {
         }
         Ok(Ballot {
             title,
-            blank: defaults.choose(self.blank_ballots, self.no_blank_ballots),
+            blank: defaults.is_enabled(self.blank_ballots, self.no_blank_ballots),
             write_ins,
             has_votes_only: self.votes_only,
-            keeps_order: defaults.choose(
+            keeps_order: defaults.is_enabled(
                 self.order == Some(Order::Given),
                 self.order == Some(Order::Surname),
             ),

@@ -13,17 +13,17 @@ impl ListOptions {
     pub(crate) fn changes_precincts(&self) -> bool {
         self.night.is_some()
             || self.precincts != PrecinctOptions::default()
-            || self.ballot.names_canary()
+            || self.ballot.has_canary_flag()
     }
 
     /// The earlier rules with the sheet that the options ask for.
     pub(crate) fn change_sheet(
         &self,
-        earlier: &Rules,
+        old_rules: &Rules,
         roster: &Roster,
         output: Output,
     ) -> Outcome<Rules> {
-        let (night, ballot) = Night::of(earlier).ok_or_else(|| {
+        let (night, ballot) = Night::of(old_rules).ok_or_else(|| {
             Failure::new(
                 Exit::Usage,
                 "options cannot change this sheet, because the import did not make it",
@@ -34,62 +34,64 @@ impl ListOptions {
         let ballot = self.ballot.apply_to(ballot);
         let has_one_contest = !self.candidates.is_empty() || self.candidates_file.is_some();
         let (rules, settings) =
-            if self.contests.is_some() || earlier.has_contests() && !has_one_contest {
-                self.changed_contests(night, earlier, &ballot, output)?
+            if self.contests.is_some() || old_rules.has_contests() && !has_one_contest {
+                self.rules_for_contests(night, old_rules, &ballot, output)?
             } else {
-                self.changed_count(night, earlier, &ballot, output)?
+                self.rules_for_vote(night, old_rules, &ballot, output)?
             };
-        if earlier.sheets().next().is_some() && !rules.has_contests() {
-            return Err(needs_list("the precincts have different sheets"));
+        if old_rules.sheets().next().is_some() && !rules.has_contests() {
+            return Err(list_required("the precincts have different sheets"));
         }
-        let rules = self.partial.apply_to(rules, earlier)?;
-        let rules = delegates::apply(rules, roster, &settings, Some(earlier))?;
-        let mut rules = safeguards::set(rules, earlier.has_safeguards());
-        if let Some(telephone) = self.telephone.as_ref().or_else(|| earlier.telephone()) {
+        let rules = self.partial.apply_to(rules, old_rules)?;
+        let rules = delegates::apply(rules, roster, &settings, Some(old_rules))?;
+        let mut rules = safeguards::set(rules, old_rules.has_safeguards());
+        if let Some(telephone) = self.telephone.as_ref().or_else(|| old_rules.telephone()) {
             rules = rules.with_telephone(telephone.clone());
         }
-        if let Some(time) = earlier.first_results() {
+        if let Some(time) = old_rules.first_results() {
             rules = rules.with_first_results(time.clone());
         }
-        let embargoed = earlier.embargo().and_then(|_| rules.clone().with_embargo());
+        let embargoed = old_rules
+            .embargo()
+            .and_then(|_| rules.clone().with_embargo());
         let rules = embargoed.unwrap_or(rules);
         questions::show_ballot(output, &rules, roster, true);
         Ok(rules)
     }
 
-    fn changed_count(
+    fn rules_for_vote(
         &self,
         night: Night,
-        earlier: &Rules,
+        old_rules: &Rules,
         ballot: &Ballot,
         output: Output,
     ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
         let CandidateList {
             names,
-            winning: from_file,
+            winning: file_winning,
             delegates,
         } = if self.candidates.is_empty() && self.candidates_file.is_none() {
-            CandidateList::from_names(Contest::candidates_of(earlier))
+            CandidateList::from_names(Contest::candidates_of(old_rules))
         } else {
             self.candidates(output)?
         };
-        let (before, new) = (
-            Winning::of_method(earlier.method()),
-            self.winning.merge(None, from_file)?,
+        let (old, new) = (
+            Winning::of_method(old_rules.method()),
+            self.winning.merge(None, file_winning)?,
         );
         let keeps_seats = new.seats.or(new.marks).is_none();
         let winning = Winning {
-            needs: new.needs.or(before.needs),
-            ..if keeps_seats { before } else { new }
+            needs: new.needs.or(old.needs),
+            ..if keeps_seats { old } else { new }
         };
         let rules = rules_of_count(night, &names, ballot, winning, warn)?;
         Ok((rules, vec![self.delegates.flag_values().or(delegates)]))
     }
 
-    fn changed_contests(
+    fn rules_for_contests(
         &self,
         night: Night,
-        earlier: &Rules,
+        old_rules: &Rules,
         ballot: &Ballot,
         output: Output,
     ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
@@ -100,23 +102,26 @@ impl ListOptions {
             )
             .advise("write them into the table of contests, and give it with --contests"));
         }
-        let (mut contests, mut sheets) = Contest::all_of(earlier);
+        let (mut contests, mut sheets) = Contest::all_of(old_rules);
         if let Some(file) = &self.contests {
             let mut new_contests = ContestFile::read(file, None, warn)?.contests;
             for contest in &mut new_contests {
-                let known = contests.iter().find(|it| it.id == contest.id);
-                if known.is_none() && (!sheets.is_empty() || contest.is_local()) {
-                    return Err(needs_list(&format!(
+                let old_contest = contests.iter().find(|it| it.id == contest.id);
+                if old_contest.is_none() && (!sheets.is_empty() || contest.is_local()) {
+                    return Err(list_required(&format!(
                         "it is not known which precincts have `{}`",
                         contest.name
                     )));
                 }
-                contest.split_on = known.map(|it| it.split_on.clone()).unwrap_or_default();
-                contest.has_blank = contest.has_blank.or_else(|| known?.has_blank);
-                contest.winning.needs = contest.winning.needs.or_else(|| known?.winning.needs);
+                contest.split_on = old_contest
+                    .map(|it| it.split_on.clone())
+                    .unwrap_or_default();
+                contest.has_blank = contest.has_blank.or_else(|| old_contest?.has_blank);
+                contest.winning.needs =
+                    contest.winning.needs.or_else(|| old_contest?.winning.needs);
             }
             contests = new_contests;
-            keep_only(&mut sheets, &contests);
+            retain_contests(&mut sheets, &contests);
         }
         self.complete_questions(&mut contests, output)?;
         let rules = rules_of_contests(night, &contests, &sheets, ballot, warn)?;
@@ -156,7 +161,7 @@ impl ListOptions {
 }
 
 /// Leaves these contests on the sheets, in their order.
-fn keep_only(sheets: &mut Sheets, contests: &[Contest]) {
+fn retain_contests(sheets: &mut Sheets, contests: &[Contest]) {
     for contest_ids in sheets.values_mut() {
         let remaining = contests
             .iter()
@@ -166,7 +171,7 @@ fn keep_only(sheets: &mut Sheets, contests: &[Contest]) {
     }
 }
 
-fn needs_list(why: &str) -> Failure {
+fn list_required(why: &str) -> Failure {
     Failure::new(Exit::Usage, "this change needs the list of precincts")
         .why(why)
         .advise("give the list in place of the folder, and --keep-ids with the folder")

@@ -35,19 +35,19 @@ impl DelegateOptions {
     }
 }
 
-/// The rules with the delegates of `settings`, which has one entry for each count. They change those of the `earlier`
+/// The rules with the delegates of `settings`, which has one entry for each count. They change those of the earlier
 /// rules.
 pub(super) fn apply(
     rules: Rules,
     roster: &Roster,
     settings: &[DelegateSettings],
-    earlier: Option<&Rules>,
+    old_rules: Option<&Rules>,
 ) -> Outcome<Rules> {
-    let rules = with_settings(rules, roster, settings, earlier).map_err(|why| {
+    let rules = with_settings(rules, roster, settings, old_rules).map_err(|why| {
         Failure::new(Exit::Usage, "cannot divide the delegates by this rule").why(why)
     })?;
     let has_delegates = |rules: &Rules| rules.parts().any(|it| it.delegation().is_some());
-    if earlier.is_some_and(has_delegates) && !has_delegates(&rules) {
+    if old_rules.is_some_and(has_delegates) && !has_delegates(&rules) {
         warn(
             "this election awards NO national delegates, unlike the earlier one; to keep them, give the table of contests a column `delegates`, and columns for the rest of the rule",
         );
@@ -61,19 +61,22 @@ pub(super) fn apply(
             contest.name
         ));
     }
-    for part in rules.parts() {
-        let mut districts = part.delegation().into_iter().flat_map(|it| &it.districts);
+    for contest_rules in rules.parts() {
+        let mut districts = contest_rules
+            .delegation()
+            .into_iter()
+            .flat_map(|it| &it.districts);
         if districts.any(|(id, _)| !id.is_state()) {
-            let part_roster = roster.part(&rules, part);
-            let outside: Vec<_> = part_roster
+            let part_roster = roster.part(&rules, contest_rules);
+            let no_district: Vec<_> = part_roster
                 .precincts()
-                .filter(|it| part_roster.district_of(part, it).is_none())
+                .filter(|it| part_roster.district_of(contest_rules, it).is_none())
                 .collect();
-            if let Some(first) = outside.first() {
-                let count = counted(outside.len(), "precinct");
+            if let Some(example) = no_district.first() {
+                let count = counted(no_district.len(), "precinct");
                 warn(&format!(
                     "no district has the votes of {count}, such as {}; they count only for the whole state",
-                    first.name
+                    example.name
                 ));
             }
         }
@@ -85,38 +88,42 @@ fn with_settings(
     rules: Rules,
     roster: &Roster,
     settings: &[DelegateSettings],
-    earlier: Option<&Rules>,
+    old_rules: Option<&Rules>,
 ) -> Result<Rules, String> {
     let mut delegations: Vec<(Rules, Delegation)> = Vec::new();
-    for (part, settings) in rules.parts().zip(settings) {
-        let id = |part: &Rules| part.contest().map(|it| it.id);
-        let before =
-            earlier.and_then(|it| it.parts().find(|other| id(other) == id(part))?.delegation());
-        let districts = Vec::from_iter(roster.districts_of(&rules, part));
+    for (contest_rules, settings) in rules.parts().zip(settings) {
+        let id = |contest_rules: &Rules| contest_rules.contest().map(|it| it.id);
+        let old_rule = old_rules.and_then(|it| {
+            it.parts()
+                .find(|other| id(other) == id(contest_rules))?
+                .delegation()
+        });
+        let districts = Vec::from_iter(roster.districts_of(&rules, contest_rules));
         let in_contest = |why: String| {
-            part.contest()
+            contest_rules
+                .contest()
                 .map(|it| format!("in `{}`, ", it.name))
                 .unwrap_or_default()
                 + &why
         };
         let rule = settings
-            .delegation(before, &districts)
+            .delegation(old_rule, &districts)
             .map_err(in_contest)?;
-        delegations.extend(rule.map(|it| (part.clone(), it)));
+        delegations.extend(rule.map(|it| (contest_rules.clone(), it)));
     }
     if delegations.is_empty() {
         return Ok(rules);
     }
-    let delegation_of = |part: &Rules| {
+    let delegation_of = |contest_rules: &Rules| {
         delegations
             .iter()
-            .find(|(other_part, _)| other_part == part)
+            .find(|(owner, _)| owner == contest_rules)
             .map(|(_, it)| it.clone())
     };
     let rules = rules.with_delegations(delegation_of)?;
     rules
         .parts()
-        .try_for_each(|part| roster.check_delegation(&rules, part))?;
+        .try_for_each(|contest_rules| roster.check_delegation(&rules, contest_rules))?;
     Ok(rules)
 }
 
@@ -137,27 +144,27 @@ pub(super) fn ask(rules: &Rules, roster: &Roster, output: Output) -> Outcome<Del
     let mut question_count = 1;
     loop {
         for (index, prompt) in PROMPTS.into_iter().enumerate().take(question_count) {
-            let with_answer = |typed: &str| {
+            let with_answer = |input: &str| {
                 let mut cells = answers.each_ref().map(String::as_str);
                 cells
                     .iter_mut()
                     .skip(index)
                     .take(1)
-                    .for_each(|it| *it = typed);
+                    .for_each(|it| *it = input);
                 DelegateSettings::of_cells(cells)
             };
-            let typed = Input::<String>::new()
+            let input = Input::<String>::new()
                 .with_prompt(prompt)
                 .default(answers.get(index).cloned().unwrap_or_default())
-                .validate_with(|typed: &String| build_rules(&with_answer(typed)?).map(drop))
+                .validate_with(|input: &String| build_rules(&with_answer(input)?).map(drop))
                 .interact_text()
                 .or_fail(Exit::Interrupted, STOPPED)?;
-            settings = with_answer(&typed).unwrap_or_default();
+            settings = with_answer(&input).unwrap_or_default();
             answers
                 .iter_mut()
                 .skip(index)
                 .take(1)
-                .for_each(|it| it.clone_from(&typed));
+                .for_each(|it| it.clone_from(&input));
         }
         let Some(rule) = build_rules(&settings)
             .ok()

@@ -33,11 +33,13 @@ impl PartialOptions {
     ) -> Outcome<Rules> {
         let has_delegates =
             |it: &DelegateSettings| it.parts.as_ref().is_some_and(|it| it != "none");
-        let parts = rules
+        let contests = rules
             .parts()
             .zip(settings)
             .filter(|(_, it)| has_delegates(it));
-        let with_delegates: Vec<_> = parts.map(|(part, _)| part.contest().cloned()).collect();
+        let with_delegates: Vec<_> = contests
+            .map(|(contest, _)| contest.contest().cloned())
+            .collect();
         let rules = if *self != Self::default() {
             return self.apply_flags(rules);
         } else if night == Night::Observers {
@@ -47,60 +49,61 @@ impl PartialOptions {
         } else {
             rules
         };
-        Ok(rules.with_partial(|part| {
-            part.method().is_partial() && !with_delegates.contains(&part.contest().cloned())
+        Ok(rules.with_partial(|contest| {
+            contest.method().is_partial() && !with_delegates.contains(&contest.contest().cloned())
         }))
     }
 
-    /// The rules with the partial counts of the options, or else of the `earlier` rules.
-    pub(super) fn apply_to(&self, rules: Rules, earlier: &Rules) -> Outcome<Rules> {
+    /// The rules with the partial counts of the options, or else of `old_rules`.
+    pub(super) fn apply_to(&self, rules: Rules, old_rules: &Rules) -> Outcome<Rules> {
         if *self != Self::default() {
             return self.apply_flags(rules);
         }
-        let id = |part: &Rules| part.contest().map(|it| it.id);
-        let partial = || earlier.parts().filter(|it| it.method().is_partial());
-        let all_partial = partial().count() == earlier.parts().count();
-        Ok(rules.with_partial(|part| all_partial || partial().any(|it| id(it) == id(part))))
+        let id = |contest: &Rules| contest.contest().map(|it| it.id);
+        let partial = || old_rules.parts().filter(|it| it.method().is_partial());
+        let all_partial = partial().count() == old_rules.parts().count();
+        Ok(rules.with_partial(|contest| all_partial || partial().any(|it| id(it) == id(contest))))
     }
 
     fn apply_flags(&self, rules: Rules) -> Outcome<Rules> {
         let all_rules = rules.clone();
-        let is_named = |part: &Rules, name: &String| all_rules.part_named(name) == Some(part);
+        let is_named = |contest: &Rules, name: &String| all_rules.part_named(name) == Some(contest);
         let mut names = self.partial_contest.iter();
-        if let Some(name) = names.find(|name| !rules.parts().any(|part| is_named(part, name))) {
+        if let Some(name) = names.find(|name| !rules.parts().any(|contest| is_named(contest, name)))
+        {
             let failure =
                 Failure::new(Exit::Usage, format!("the election has no contest `{name}`"));
             return Err(
                 failure.advise("give a name from the table of contests, or --partial for all")
             );
         }
-        Ok(rules.with_partial(|part| {
-            self.partial || self.partial_contest.iter().any(|it| is_named(part, it))
+        Ok(rules.with_partial(|contest| {
+            self.partial || self.partial_contest.iter().any(|it| is_named(contest, it))
         }))
     }
 }
 
 fn ask(rules: Rules) -> Outcome<Rules> {
-    let decides = Confirm::new()
+    let is_decisive = Confirm::new()
         .with_prompt("Do these precincts alone decide who wins? Answer no if they are only a part of a larger race")
         .default(true)
         .wait_for_newline(true)
         .interact()
         .or_fail(Exit::Interrupted, STOPPED)?;
-    if decides || !rules.has_contests() {
-        return Ok(rules.with_partial(|_| !decides));
+    if is_decisive || !rules.has_contests() {
+        return Ok(rules.with_partial(|_| !is_decisive));
     }
     let contests: Vec<_> = rules.parts().filter_map(Rules::contest).cloned().collect();
-    let chosen = MultiSelect::new()
+    let indices = MultiSelect::new()
         .with_prompt(
             "The contests that these precincts do NOT decide (Space marks or unmarks one, Enter goes on)",
         )
         .items_checked(contests.iter().map(|it| (&it.name, true)))
         .interact()
         .or_fail(Exit::Interrupted, STOPPED)?;
-    Ok(rules.with_partial(|part| {
-        chosen
+    Ok(rules.with_partial(|contest| {
+        indices
             .iter()
-            .any(|index| contests.get(*index) == part.contest())
+            .any(|index| contests.get(*index) == contest.contest())
     }))
 }

@@ -10,7 +10,7 @@ use lists::import::{Choice, JoinRows, Night, Reading};
 use lists::precinct_file::{PrecinctFile, warn_of_ids};
 
 use super::questions;
-use super::result::{ROSTER, RULES};
+use super::result::{ROSTER_FILE, RULES_FILE};
 use crate::cli::shared::{Outcome, Output, guessed_columns, names, warn, wrong_file};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
@@ -40,14 +40,14 @@ impl PrecinctOptions {
     ) -> Outcome<(Reading, Roster, ContestsAndSheets)> {
         // Without this check a roster would pass for a list with one column.
         ExpectedFileKind::Precincts.check(file)?;
-        let earlier = self.keep_ids.as_deref().map(earlier_roster).transpose()?;
+        let old_roster = self.keep_ids.as_deref().map(earlier_roster).transpose()?;
         let selection = (self.sheet.as_deref(), self.columns.as_slice());
         let list = PrecinctFile::open(file, selection, night, contests, warn)?;
         let guess = list.guess();
         if yes || output.can_ask() {
             guessed_columns::show(&guess, output);
         }
-        let (reading, roster, sheets) = list.read(self.join_rows, earlier.as_ref())?;
+        let (reading, roster, sheets) = list.read(self.join_rows, old_roster.as_ref())?;
         questions::show_summary(output, &reading, &roster, night);
         names::warn_of_unprintable(&roster);
         if list.has_telephones() {
@@ -57,7 +57,7 @@ impl PrecinctOptions {
                 client_core::shell::path(file)
             ));
         }
-        warn_of_ids(earlier.as_ref(), &roster, &reading.list.precincts, warn);
+        warn_of_ids(old_roster.as_ref(), &roster, &reading.list.precincts, warn);
         if !yes {
             guessed_columns::confirm(&guess, output)?;
         }
@@ -68,9 +68,9 @@ impl PrecinctOptions {
     pub(super) fn earlier_has_embargo(&self) -> bool {
         self.keep_ids.as_deref().is_some_and(|path| {
             let rules = if path.is_dir() {
-                path.join(RULES)
+                path.join(RULES_FILE)
             } else {
-                path.with_file_name(RULES)
+                path.with_file_name(RULES_FILE)
             };
             wrong_file::rules(&rules).is_ok_and(|rules| rules.embargo().is_some())
         })
@@ -78,14 +78,15 @@ impl PrecinctOptions {
 }
 
 fn parse_join_rows(text: &str) -> Result<JoinRows, &'static str> {
-    let mut all = [JoinRows::Once, JoinRows::Add].into_iter();
-    all.find(|how| how.to_string() == text)
+    let mut choices = [JoinRows::Once, JoinRows::Add].into_iter();
+    choices
+        .find(|join| join.to_string() == text)
         .ok_or("write `once` or `add`")
 }
 
 fn earlier_roster(path: &Path) -> Outcome<Roster> {
     if path.is_dir() {
-        wrong_file::roster(&path.join(ROSTER))
+        wrong_file::roster(&path.join(ROSTER_FILE))
     } else {
         wrong_file::roster(path)
     }

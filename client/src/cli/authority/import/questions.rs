@@ -19,8 +19,9 @@ const MAX_LISTED: usize = 5;
 pub(super) fn night_parser() -> impl TypedValueParser<Value = Night> {
     let values = Night::ALL.map(|night| PossibleValue::new(night.as_str()).help(night.about()));
     PossibleValuesParser::new(values).try_map(|name| {
-        let mut all = Night::ALL.into_iter();
-        all.find(|night| night.as_str() == name)
+        let mut nights = Night::ALL.into_iter();
+        nights
+            .find(|night| night.as_str() == name)
             .ok_or("not a kind of night")
     })
 }
@@ -104,17 +105,17 @@ pub(super) fn ask_title(output: Output, default: &str) -> Outcome<String> {
     let title = Input::<String>::new()
         .with_prompt("Title on pages and guides")
         .default(default.to_owned())
-        .validate_with(|typed: &String| parse_title(typed).map(drop))
+        .validate_with(|input: &String| parse_title(input).map(drop))
         .interact_text()
         .or_fail(Exit::Interrupted, STOPPED)?;
     Ok(text::name(&title))
 }
 
-/// Shows what chairs will fill in, and how each contest is won. One list of candidates is shown only if `is_wanted`.
-pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster, is_wanted: bool) {
+/// Shows what chairs will fill in, and how each contest is won. One list of candidates is shown only if `is_verbose`.
+pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster, is_verbose: bool) {
     if rules.has_contests() {
         show_contests(output, rules);
-    } else if is_wanted {
+    } else if is_verbose {
         show_sheet(output, rules);
     }
     let lines = winning_rules(rules, roster);
@@ -124,7 +125,7 @@ pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster, is_wan
             lines.join("\n  ")
         ));
     }
-    if rules.form().room().is_empty() && is_wanted {
+    if rules.form().room().is_empty() && is_verbose {
         output.say("the sheet has no number of ballots, so no check can find a mistyped number");
     }
     names::warn_of_missing_letters(rules);
@@ -152,12 +153,24 @@ fn show_contests(output: Output, rules: &Rules) {
     let room: Vec<&str> = form.room().iter().map(|it| it.name.as_str()).collect();
     let mut lines = vec![format!("the sheets of `{}` have:", rules.title())];
     lines.extend((!room.is_empty()).then(|| room.join("; ")));
-    lines.extend(rules.parts().filter_map(|part| {
-        let groups = part.groups().iter().map(|group| group.name.as_str());
+    lines.extend(rules.parts().filter_map(|contest_rules| {
+        let groups = contest_rules
+            .groups()
+            .iter()
+            .map(|group| group.name.as_str());
         let names: Vec<&str> = groups
-            .chain(part.own_numbers().iter().map(|it| it.name.as_str()))
+            .chain(
+                contest_rules
+                    .own_numbers()
+                    .iter()
+                    .map(|it| it.name.as_str()),
+            )
             .collect();
-        Some(format!("{}: {}", part.contest()?.name, names.join("; ")))
+        Some(format!(
+            "{}: {}",
+            contest_rules.contest()?.name,
+            names.join("; ")
+        ))
     }));
     output.say(&lines.join("\n  "));
 }
@@ -170,7 +183,7 @@ pub(super) fn ask_telephone(output: Output) -> Outcome<Option<Telephone>> {
     let number = Input::<String>::new()
         .with_prompt("Headquarters' telephone number for chairs (leave empty if there is none)")
         .allow_empty(true)
-        .validate_with(|typed: &String| match typed.trim() {
+        .validate_with(|input: &String| match input.trim() {
             "" => Ok(()),
             number => args::parse_telephone(number).map(drop),
         })
@@ -184,13 +197,13 @@ pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, n
     let list = &reading.list;
     let sizes = list.precincts.iter().map(|precinct| precinct.size);
     let total = sizes.clone().flatten().fold(0, u64::saturating_add);
-    let what = if night.awards() {
+    let noun = if night.awards() {
         "delegates"
     } else {
         "voters"
     };
     output.say(&format!(
-        "precincts: {}; counties: {}; {what}: {total}",
+        "precincts: {}; counties: {}; {noun}: {total}",
         roster.unit_count(),
         roster.counties().count(),
     ));
@@ -208,12 +221,12 @@ pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, n
         ));
     }
     if let Some(join) = reading.join {
-        let how = match join {
+        let method = match join {
             JoinRows::Once => "counted once",
             JoinRows::Add => "added up",
         };
         output.say(&format!(
-            "lines joined to an earlier line of the same precinct: {}; its {what} are {how}",
+            "lines joined to an earlier line of the same precinct: {}; its {noun} are {method}",
             list.splits
         ));
     }
@@ -265,13 +278,13 @@ fn warn_of_lines(output: Output, reading: &Reading) {
 }
 
 fn warn_of_zeros(roster: &Roster) {
-    let empty = || roster.precincts().filter(|unit| unit.size() == Some(0));
-    if let Some(first) = empty().next() {
+    let zeros = || roster.precincts().filter(|unit| unit.size() == Some(0));
+    if let Some(example) = zeros().next() {
         warn(&format!(
             "the list has 0 voters for {}, such as {}, so any vote there will look impossible; if the cells have formulas, \
              open the workbook and save it again; if the numbers are not known, write `-` or give --column voters=",
-            counted(empty().count(), "precinct"),
-            first.name
+            counted(zeros().count(), "precinct"),
+            example.name
         ));
     }
 }

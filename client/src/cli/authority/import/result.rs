@@ -19,17 +19,17 @@ pub(crate) struct ImportResult {
     pub(crate) rules: Rules,
 }
 
-pub(super) const ROSTER: &str = "roster.txt";
-pub(super) const RULES: &str = "rules.txt";
-const STAFF: &str = "staff.csv";
+pub(super) const ROSTER_FILE: &str = "roster.txt";
+pub(super) const RULES_FILE: &str = "rules.txt";
+const STAFF_FILE: &str = "staff.csv";
 
 impl ImportResult {
     pub(crate) fn write(&self, folder: &Path) -> Outcome<()> {
         files::make_folder(folder)?;
         for (name, text) in [
-            (ROSTER, self.roster.to_string()),
-            (RULES, self.rules.to_string()),
-            (STAFF, staff(self.reading.list.precincts.len())),
+            (ROSTER_FILE, self.roster.to_string()),
+            (RULES_FILE, self.rules.to_string()),
+            (STAFF_FILE, staff(self.reading.list.precincts.len())),
         ] {
             files::write_new(&folder.join(name), text.as_bytes())?;
         }
@@ -67,8 +67,8 @@ impl ImportResult {
     ) -> Outcome {
         let groups = self.rules.groups().iter().map(|group| group.id.as_str());
         let sums = self.reading.list.sums.iter().map(|sum| sum.line);
-        let others = self.reading.left_out.iter().map(|it| it.line);
-        let mut left_out: Vec<u64> = sums.chain(others).collect();
+        let other_lines = self.reading.left_out.iter().map(|it| it.line);
+        let mut left_out: Vec<u64> = sums.chain(other_lines).collect();
         left_out.sort_unstable();
         let precincts = self.roster.precincts();
         let counties: BTreeSet<&str> = precincts.map(|unit| unit.kind.area()).collect();
@@ -79,9 +79,9 @@ impl ImportResult {
             .with("groups", groups.collect::<Vec<_>>());
         let facts = with_contests(facts, &self.rules, &self.roster)
             .with_any("lines_left_out", left_out)
-            .with("roster", folder.join(ROSTER))
-            .with("rules", folder.join(RULES))
-            .with("staff", folder.join(STAFF));
+            .with("roster", folder.join(ROSTER_FILE))
+            .with("rules", folder.join(RULES_FILE))
+            .with("staff", folder.join(STAFF_FILE));
         output.facts("tally.election-import/v1", "", &facts)?;
         let contests = contests.map(|file| format!(" --contests {}", shell::path(file)));
         let list = format!("{}{}", shell::path(list), contests.unwrap_or_default());

@@ -69,14 +69,14 @@ pub(super) fn complete(
         ));
         return Ok(());
     }
-    let typed = Input::<String>::new()
+    let input = Input::<String>::new()
         .with_prompt(format!(
             "What `{name}` needs to pass (majority, 2/3, 60% of ballots, none)"
         ))
         .default("majority".to_owned())
-        .validate_with(|typed: &String| Threshold::parse(typed).map(drop))
+        .validate_with(|input: &String| Threshold::parse(input).map(drop))
         .interact_text()
         .or_fail(Exit::Interrupted, STOPPED)?;
-    winning.needs = Threshold::parse(&typed).ok();
+    winning.needs = Threshold::parse(&input).ok();
     Ok(())
 }

@@ -49,8 +49,8 @@ struct SignedText {
 
 impl Assemble {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let groups = self.groups()?;
-        if self.out.is_some() && groups.len() > 1 {
+        let signed_texts = self.signed_texts()?;
+        if self.out.is_some() && signed_texts.len() > 1 {
             return Err(Failure::new(
                 Exit::Invalid,
                 "these notes sign different texts, and --out names one file",
@@ -60,13 +60,13 @@ impl Assemble {
                  without --out each note is written beside its text",
             ));
         }
-        let mut known = VersionFiles::read(&self.notes, &self.bundle)?;
-        let mut complete = false;
-        for group in groups {
-            complete |= self.join(output, group, &mut known)?;
+        let mut versions = VersionFiles::read(&self.notes, &self.bundle)?;
+        let mut is_complete = false;
+        for signed in signed_texts {
+            is_complete |= self.join(output, signed, &mut versions)?;
         }
-        if let Some(folder) = self.out_bundle.as_ref().filter(|_| complete) {
-            let complete_bundle = known.into_bundle()?;
+        if let Some(folder) = self.out_bundle.as_ref().filter(|_| is_complete) {
+            let complete_bundle = versions.into_bundle()?;
             bundle::write_folder(&complete_bundle, folder).or_unwritable(folder)?;
             output.say(&format!("the bundle is in {}", folder.display()));
         }
@@ -74,52 +74,57 @@ impl Assemble {
     }
 
     /// The notes grouped by their text, in the order of their versions.
-    fn groups(&self) -> Outcome<Vec<SignedText>> {
-        let mut groups: Vec<SignedText> = Vec::new();
+    fn signed_texts(&self) -> Outcome<Vec<SignedText>> {
+        let mut signed_texts: Vec<SignedText> = Vec::new();
         for file in &self.notes {
             let input = read_manifest(file)?;
             let manifest = parse_manifest(&input.text, file)?;
-            match groups
+            match signed_texts
                 .iter_mut()
-                .find(|group| group.input.text == input.text)
+                .find(|signed| signed.input.text == input.text)
             {
-                Some(group) => {
+                Some(signed) => {
                     for line in input.signatures {
-                        let signatures = &mut group.input.signatures;
+                        let signatures = &mut signed.input.signatures;
                         if !signatures
                             .iter()
-                            .any(|old| old.name == line.name && old.id == line.id)
+                            .any(|other| other.name == line.name && other.id == line.id)
                         {
                             signatures.push(line);
                         }
                     }
                 }
-                None => groups.push(SignedText {
+                None => signed_texts.push(SignedText {
                     folder: folder_of(file).to_owned(),
                     manifest,
                     input,
                 }),
             }
         }
-        groups.sort_by_key(|group| group.manifest.version);
-        Ok(groups)
+        signed_texts.sort_by_key(|signed| signed.manifest.version);
+        Ok(signed_texts)
     }
 
     /// Joins the signatures of one text and writes them; returns whether there are enough.
-    fn join(&self, output: Output, group: SignedText, known: &mut VersionFiles) -> Outcome<bool> {
+    fn join(
+        &self,
+        output: Output,
+        signed: SignedText,
+        versions: &mut VersionFiles,
+    ) -> Outcome<bool> {
         let SignedText {
             folder,
             manifest,
             input,
-        } = group;
-        let before = known.previous_version(&manifest)?;
-        let authorising = before.as_ref().unwrap_or(&manifest);
-        check_signed(authorising, &input)?;
+        } = signed;
+        let previous = versions.previous_version(&manifest)?;
+        let governing = previous.as_ref().unwrap_or(&manifest);
+        check_signed(governing, &input)?;
         let note = signed_note(&input.text, input.signatures)?;
         let count = u64::try_from(note.signatures().len()).unwrap_or(u64::MAX);
-        let missing = authorising.authority.threshold.saturating_sub(count);
+        let missing = governing.authority.threshold.saturating_sub(count);
         if missing == 0 {
-            known.add(&note)?;
+            versions.add(&note)?;
         }
         let out = self
             .out

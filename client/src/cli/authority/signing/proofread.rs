@@ -12,10 +12,10 @@ use crate::cli::shared::time::in_words;
 const HEADING: &str = "Proofread what chairs and the public will read:";
 
 /// The screen before a signature: first the lines in plain words, then all others.
-pub(super) fn screen(plain: &[String], technical: &[String]) -> String {
-    let technical = section("Technical details, for the administrator:", technical);
-    let parts = [plain.join("\n"), technical.join("\n")];
-    parts.join("\n\n").trim_start().to_owned()
+pub(super) fn screen(summary: &[String], details: &[String]) -> String {
+    let details = section("Technical details, for the administrator:", details);
+    let sections = [summary.join("\n"), details.join("\n")];
+    sections.join("\n\n").trim_start().to_owned()
 }
 
 /// The first version, with names and without ids.
@@ -36,9 +36,13 @@ pub(super) fn screen_lines(
     } else {
         ""
     };
-    let names = rules.parts().map(|part| {
-        let names: Vec<&str> = part.groups().iter().map(|it| it.name.as_str()).collect();
-        match part.contest() {
+    let names = rules.parts().map(|contest_rules| {
+        let names: Vec<&str> = contest_rules
+            .groups()
+            .iter()
+            .map(|it| it.name.as_str())
+            .collect();
+        match contest_rules.contest() {
             Some(contest) => format!("{}:\n  {}", contest.name, names.join("\n  ")),
             None => names.join("\n"),
         }
@@ -65,8 +69,8 @@ pub(super) fn json_lines(rules: &Rules, roster: &Roster) -> Vec<String> {
 }
 
 /// What a later version changes.
-pub(super) fn changes(after: &Manifest, differences: &[String]) -> Vec<String> {
-    let heading = format!("Check what version {} changes:", after.version);
+pub(super) fn changes(manifest: &Manifest, differences: &[String]) -> Vec<String> {
+    let heading = format!("Check what version {} changes:", manifest.version);
     section(&heading, differences)
 }
 

@@ -13,18 +13,18 @@ use crate::cli::shared::{Exit, Failure, Outcome};
 
 /// What the version changes. The copy is in `copy_flag`, or else around one of the bundles.
 pub(super) fn changes(
-    (before, after): (&Manifest, &Manifest),
+    (previous, next): (&Manifest, &Manifest),
     copy_flag: Option<&Path>,
     bundles: &[PathBuf],
 ) -> Outcome<Vec<String>> {
-    let Some(recovered) = &after.recovered else {
-        return Ok(ceremony::differences(before, after));
+    let Some(recovery) = &next.recovered else {
+        return Ok(ceremony::differences(previous, next));
     };
     let parents: Vec<PathBuf> = bundles.iter().map(|bundle| bundle.join("..")).collect();
     let mut folders = copy_flag
         .into_iter()
         .chain(parents.iter().map(PathBuf::as_path));
-    let copy = folders.find_map(|folder| Some((folder, recovered_leaves(folder, recovered)?)));
+    let copy = folders.find_map(|folder| Some((folder, recovered_leaves(folder, recovery)?)));
     if let Some(copy_flag) =
         copy_flag.filter(|copy_flag| copy.as_ref().is_none_or(|(it, _)| it != copy_flag))
     {
@@ -36,16 +36,16 @@ pub(super) fn changes(
             .advise("do not sign; ask the administrator for that copy"));
     }
     let Some((folder, leaves)) = copy else {
-        let mut lines = ceremony::differences(before, after);
+        let mut lines = ceremony::differences(previous, next);
         let warning = "WARNING: it is not checked whether the log has admitted the added keys; give its copy with --from";
-        lines.extend((before.keys != after.keys).then(|| warning.to_owned()));
+        lines.extend((previous.keys != next.keys).then(|| warning.to_owned()));
         return Ok(lines);
     };
     let restored = Manifest {
-        keys: ceremony::restored_keys(before, &leaves),
-        ..before.clone()
+        keys: ceremony::restored_keys(previous, &leaves),
+        ..previous.clone()
     };
-    let mut lines = ceremony::differences(&restored, after);
+    let mut lines = ceremony::differences(&restored, next);
     let times = leaves
         .iter()
         .filter_map(|it| Some(Leaf::parse_entry(it).ok()?.0.header()?.time));
@@ -55,7 +55,7 @@ pub(super) fn changes(
             .max()
             .map(|it| format!("the copy's newest entry was signed {}", in_words(it, &zone))),
     );
-    for person in after.keys.iter().filter(|it| !before.keys.contains(it)) {
+    for person in next.keys.iter().filter(|it| !previous.keys.contains(it)) {
         let (role, name) = (person.role, person.key.name());
         lines.push(if restored.keys.contains(person) {
             format!("{role} {name} is restored: the log had admitted this key")
@@ -67,7 +67,7 @@ pub(super) fn changes(
 }
 
 /// The leaves of a folder, if they are the recovered ones.
-fn recovered_leaves(folder: &Path, recovered: &Recovered) -> Option<Vec<Vec<u8>>> {
+fn recovered_leaves(folder: &Path, recovery: &Recovered) -> Option<Vec<Vec<u8>>> {
     let leaves = Folder::at(folder).leaves().ok()?;
-    (root_of(&leaves) == recovered.root).then_some(leaves)
+    (root_of(&leaves) == recovery.root).then_some(leaves)
 }

@@ -74,20 +74,20 @@ impl SignManifest {
     ) -> Outcome<()> {
         let input = read_manifest(file)?;
         let manifest = parse_manifest(&input.text, file)?;
-        let before = versions.previous_version(&manifest)?;
-        let authorising = before.as_ref().unwrap_or(&manifest);
+        let previous = versions.previous_version(&manifest)?;
+        let governing = previous.as_ref().unwrap_or(&manifest);
         versions.check_files(&manifest)?;
-        fixed_files::check(authorising, manifest.rules, manifest.roster.hash)?;
-        check_signed(authorising, &input)?;
-        check_key(authorising, key.verifier(), &input)?;
-        let mut details = manifest_lines(&manifest, before.as_ref(), &input.text);
+        fixed_files::check(governing, manifest.rules, manifest.roster.hash)?;
+        check_signed(governing, &input)?;
+        check_key(governing, key.verifier(), &input)?;
+        let mut details = manifest_lines(&manifest, previous.as_ref(), &input.text);
         // Later versions cannot change these, and an amendment may have outdated the file.
         let files = versions.rules(&manifest).zip(versions.roster(&manifest));
-        let files = files.filter(|_| before.is_none());
-        let plain = match (&before, &files) {
-            (Some(before), _) => {
+        let files = files.filter(|_| previous.is_none());
+        let summary = match (&previous, &files) {
+            (Some(previous), _) => {
                 let changes =
-                    recovery::changes((before, &manifest), self.from.as_deref(), &self.bundle)?;
+                    recovery::changes((previous, &manifest), self.from.as_deref(), &self.bundle)?;
                 proofread::changes(&manifest, &changes)
             }
             (None, Some((rules, roster))) => {
@@ -96,7 +96,7 @@ impl SignManifest {
             }
             (None, None) => Vec::new(),
         };
-        output.say(&proofread::screen(&plain, &details));
+        output.say(&proofread::screen(&summary, &details));
         if let Some((rules, roster)) = &files {
             details.extend(proofread::json_lines(rules, roster));
         }
@@ -120,12 +120,12 @@ impl SignManifest {
             .with("text_hash", b64::encode_hash(&note.text_hash()))
             .with("note", &out)
             .with("signers", signer_names(&note))
-            .with("needed", authorising.authority.threshold);
+            .with("needed", governing.authority.threshold);
         output.result("tally.manifest-signed/v1", &facts, || {
             format!(
                 "signed by {}; {} must sign\n  note  {}",
                 signer_names(&note).join(" and "),
-                authorising.authority.threshold,
+                governing.authority.threshold,
                 out.display()
             )
         })?;
@@ -133,16 +133,16 @@ impl SignManifest {
     }
 }
 
-fn check_key(authorising: &Manifest, key: &VerifierKey, input: &ManifestFile) -> Outcome<()> {
-    let known = authorising
+fn check_key(governing: &Manifest, key: &VerifierKey, input: &ManifestFile) -> Outcome<()> {
+    let is_authority = governing
         .keys_of(Role::Authority)
         .any(|authority| authority.to_string() == key.to_string());
-    if !known {
+    if !is_authority {
         return Err(Failure::new(
             Exit::Usage,
             format!("`{}` is not a key of the authority", key.name()),
         )
-        .why(format!("the authority is {}", authority_names(authorising))));
+        .why(format!("the authority is {}", authority_names(governing))));
     }
     if input.signatures.iter().any(|line| key.claims(line)) {
         return Err(Failure::new(
@@ -165,9 +165,9 @@ fn authority_names(manifest: &Manifest) -> String {
 }
 
 /// What a manifest says, as shown to the person who signs it.
-fn manifest_lines(manifest: &Manifest, before: Option<&Manifest>, text: &str) -> Vec<String> {
+fn manifest_lines(manifest: &Manifest, previous: Option<&Manifest>, text: &str) -> Vec<String> {
     let hash = merkle::sha256(text.as_bytes());
-    let mut facts = manifest_facts(manifest, before)
+    let mut facts = manifest_facts(manifest, previous)
         .with("election", manifest.header.election.as_str())
         .with("kind", manifest.kind.to_string());
     for role in roles(manifest) {

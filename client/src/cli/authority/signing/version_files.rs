@@ -20,7 +20,7 @@ pub(super) struct VersionFiles {
 impl VersionFiles {
     /// Reads the files in the folders of these manifests, and the versions and files in these bundles.
     pub(super) fn read(manifests: &[PathBuf], bundles: &[PathBuf]) -> Outcome<VersionFiles> {
-        let mut all = Bundle::default();
+        let mut merged = Bundle::default();
         let manifest_folders: BTreeSet<&Path> =
             manifests.iter().map(|file| folder_of(file)).collect();
         let bundles = bundles.iter().map(PathBuf::as_path);
@@ -30,12 +30,12 @@ impl VersionFiles {
             .chain(bundles.map(|folder| (folder, true)))
         {
             let contents = bundle::read_folder(folder).or_unreadable(folder)?;
-            all.files.extend(contents.files);
+            merged.files.extend(contents.files);
             if is_bundle {
-                all.manifests.extend(contents.manifests);
+                merged.manifests.extend(contents.manifests);
             }
         }
-        Ok(VersionFiles { bundle: all })
+        Ok(VersionFiles { bundle: merged })
     }
 
     /// The previous version, found by the hash in this one.
@@ -48,7 +48,7 @@ impl VersionFiles {
             .iter()
             .filter(|bundled| bundled.note.text_hash() == previous)
             .find_map(|bundled| Leaf::parse(&bundled.note).ok()?.manifest().cloned())
-            .or_else(|| self.unsigned(&previous))
+            .or_else(|| self.unsigned_manifest(&previous))
             .map(Some)
             .ok_or_else(|| {
                 Failure::new(
@@ -63,7 +63,7 @@ impl VersionFiles {
     }
 
     /// A version whose signatures are still being collected; its text is among the files.
-    fn unsigned(&self, hash: &Hash) -> Option<Manifest> {
+    fn unsigned_manifest(&self, hash: &Hash) -> Option<Manifest> {
         let text = std::str::from_utf8(self.bundle.files.get(hash)?).ok()?;
         Leaf::parse_text(text).ok()?.manifest().cloned()
     }

@@ -32,12 +32,12 @@ impl Code {
             compare(&code, heard)?;
         }
         let code = code.to_string();
-        let spoken: Vec<String> = code.split('-').map(spell_group).collect();
+        let spellings: Vec<String> = code.split('-').map(spell_chunk).collect();
         let matches = self.heard.as_ref().map(|_| true);
-        let answer = without_nulls(json!({ "code": code, "aloud": spoken, "matches": matches }));
+        let answer = without_nulls(json!({ "code": code, "aloud": spellings, "matches": matches }));
         output.result("tally.receipt-code/v1", &answer, || match matches {
             Some(_) => format!("{code}: the code that you heard is the same"),
-            None => format!("{code}\n{}", spoken.join("\n")),
+            None => format!("{code}\n{}", spellings.join("\n")),
         })
     }
 }
@@ -50,11 +50,11 @@ fn compare(code: &ShortCode, heard_code: &str) -> Outcome<()> {
     if other == *code {
         return Ok(());
     }
-    let (ours, other) = (code.to_string(), other.to_string());
-    let mut groups = ours.split('-').zip(other.split('-')).zip(1..);
-    let differs = groups.find(|((ours, other), _)| ours != other);
-    let difference = differs.map_or_else(String::new, |((ours, other), number)| {
-        format!("group {number} is {ours} here and {other} there")
+    let (own_code, other) = (code.to_string(), other.to_string());
+    let mut chunks = own_code.split('-').zip(other.split('-')).zip(1..);
+    let mismatch = chunks.find(|((own_code, other), _)| own_code != other);
+    let difference = mismatch.map_or_else(String::new, |((own_code, other), number)| {
+        format!("group {number} is {own_code} here and {other} there")
     });
     Err(Failure::new(
         Exit::Invalid,
@@ -65,9 +65,9 @@ fn compare(code: &ShortCode, heard_code: &str) -> Outcome<()> {
 }
 
 /// A group of a code in the ICAO spelling alphabet, which is clear on the telephone.
-fn spell_group(group: &str) -> String {
-    let words: Vec<&str> = group.chars().map(spelling).collect();
-    format!("{group}  {}", words.join(" "))
+fn spell_chunk(chunk: &str) -> String {
+    let words: Vec<&str> = chunk.chars().map(spelling).collect();
+    format!("{chunk}  {}", words.join(" "))
 }
 
 const fn spelling(symbol: char) -> &'static str {
@@ -121,7 +121,7 @@ mod tests {
         for symbol in "0123456789ABCDEFGHJKMNPQRSTVWXYZ".chars() {
             assert_ne!(spelling(symbol), "?", "{symbol}");
         }
-        assert_eq!(spell_group("G2HP"), "G2HP  golf two hotel papa");
+        assert_eq!(spell_chunk("G2HP"), "G2HP  golf two hotel papa");
     }
 
     #[test]

@@ -60,7 +60,7 @@ struct CurrentReportAnswer {
 impl Current {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.remote.trust)?;
-        let unverified = super::read_whole(&self.file)?;
+        let unverified = super::read_full(&self.file)?;
         let (_, receipt) = super::require_valid(&self.file, &unverified, &opened.election)?;
         let unit = receipt.leaf().unit().ok_or_else(|| {
             Failure::new(
@@ -74,30 +74,31 @@ impl Current {
         })?;
         let connections = self.reader.connect(output, &self.remote.network)?;
         // Only the newest bundle says which leaves a recovered log lacks.
-        let newer = bundle::fetch_newer(&connections, &opened.election).await;
-        let newer = newer.ok().flatten().map(|(_, election)| election);
-        let election = newer.as_ref().unwrap_or(&opened.election);
+        let newer_election = bundle::fetch_newer(&connections, &opened.election).await;
+        let newer_election = newer_election.ok().flatten().map(|(_, election)| election);
+        let election = newer_election.as_ref().unwrap_or(&opened.election);
         let index = receipt.index().get();
-        let current = find_leaf_index(&connections, election, receipt.leaf_hash()).await?;
-        let verified = unverified.verify(election);
-        let was_lost = verified.receipt().is_some_and(|it| it.lost().is_some());
-        let lost = was_lost || current != Some(index);
+        let current_index = find_leaf_index(&connections, election, receipt.leaf_hash()).await?;
+        let verification = unverified.verify(election);
+        let was_lost = verification.receipt().is_some_and(|it| it.lost().is_some());
+        let lost = was_lost || current_index != Some(index);
         let report = match current_report::find(&connections, unit).await {
-            Err(_) if current.is_none() => None,
+            Err(_) if current_index.is_none() => None,
             found => found?,
         };
         let head = report.as_ref();
-        let stands = current.is_some() && head.is_some_and(|head| head.hash == receipt.leaf_hash());
+        let stands =
+            current_index.is_some() && head.is_some_and(|head| head.hash == receipt.leaf_hash());
         let relation_of = |head: &CurrentReport| {
-            let mut others = head.other_records.iter();
-            others
-                .find(|other| Some(other.leaf_index) == current)
-                .map(|other| other.standing.clone())
+            let mut records = head.other_records.iter();
+            records
+                .find(|record| Some(record.leaf_index) == current_index)
+                .map(|record| record.standing.clone())
         };
         let answer = CurrentReportAnswer {
             unit: unit.to_string(),
             leaf_index: index,
-            current_leaf_index: current,
+            current_leaf_index: current_index,
             lost,
             stands,
             standing: head.map(|head| head.state.clone()),
@@ -163,13 +164,13 @@ impl CurrentReportAnswer {
             }
             (_, _, _) => format!("NO REPORT counts for {unit} now"),
         };
-        let beside = self
+        let relation = self
             .beside
             .as_deref()
             .map(|relation| format!(" ({relation})"));
-        let beside = beside.unwrap_or_default();
+        let relation = relation.unwrap_or_default();
         format!(
-            "{status}; leaf {index} stays recorded{beside}{}",
+            "{status}; leaf {index} stays recorded{relation}{}",
             self.old_index_text()
         )
     }

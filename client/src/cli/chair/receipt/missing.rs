@@ -68,22 +68,23 @@ impl MissingSignatures {
         signers: &BTreeSet<String>,
     ) -> MissingSignatures {
         let ids = manifest.nodes.iter().map(|node| node.id.to_string());
-        let (signed, absent): (Vec<String>, Vec<String>) = ids.partition(|id| signers.contains(id));
-        let outside = manifest.witnesses.iter().map(|line| line.id.to_string());
-        let outside: Vec<String> = outside.collect();
-        let (needed, asks_witness) = match level {
+        let (signed, absent_nodes): (Vec<String>, Vec<String>) =
+            ids.partition(|id| signers.contains(id));
+        let witness_ids = manifest.witnesses.iter().map(|line| line.id.to_string());
+        let witness_ids: Vec<String> = witness_ids.collect();
+        let (needed, needs_witness) = match level {
             ReceiptLevel::Receipt => (manifest.receipt_quorum(), false),
             ReceiptLevel::Final => (manifest.final_quorum(), true),
         };
-        let has_witness = outside.iter().any(|id| signers.contains(id));
+        let has_witness = witness_ids.iter().any(|id| signers.contains(id));
         MissingSignatures {
             nodes: if signed.len() < needed {
-                absent
+                absent_nodes
             } else {
                 Vec::new()
             },
-            witnesses: if asks_witness && !has_witness {
-                outside
+            witnesses: if needs_witness && !has_witness {
+                witness_ids
             } else {
                 Vec::new()
             },
@@ -95,36 +96,36 @@ impl MissingSignatures {
 
     /// Describes the missing signatures in a sentence without a full stop.
     pub(super) fn to_text(&self) -> String {
-        let mut parts = Vec::new();
-        let lacking = self.needed.saturating_sub(self.signed.len());
-        match (self.nodes.as_slice(), lacking) {
+        let mut clauses = Vec::new();
+        let shortfall = self.needed.saturating_sub(self.signed.len());
+        match (self.nodes.as_slice(), shortfall) {
             ([], _) | (_, 0) => {}
-            ([one], _) => parts.push(format!("node {one} has not signed")),
-            (nodes, _) => parts.push(format!(
-                "{lacking} more of the nodes {} must sign",
+            ([name], _) => clauses.push(format!("node {name} has not signed")),
+            (nodes, _) => clauses.push(format!(
+                "{shortfall} more of the nodes {} must sign",
                 nodes.join(", ")
             )),
         }
         match self.witnesses.as_slice() {
             [] => {}
-            [one] => parts.push(format!("outside witness {one} has not signed")),
-            many => parts.push(format!(
+            [name] => clauses.push(format!("outside witness {name} has not signed")),
+            names => clauses.push(format!(
                 "none of the outside witnesses {} has signed",
-                many.join(", ")
+                names.join(", ")
             )),
         }
-        if parts.is_empty() {
-            parts.push("all required signers have signed; try again in a moment".to_owned());
+        if clauses.is_empty() {
+            clauses.push("all required signers have signed; try again in a moment".to_owned());
         }
         let signed = match self.signed.as_slice() {
             [] => "no node has signed for it yet".to_owned(),
             signed => format!("signed by {}", signed.join(", ")),
         };
-        parts.push(signed);
+        clauses.push(signed);
         if !self.no_answer.is_empty() {
-            parts.push(format!("no answer from {}", self.no_answer.join(", ")));
+            clauses.push(format!("no answer from {}", self.no_answer.join(", ")));
         }
-        parts.join("; ")
+        clauses.join("; ")
     }
 }
 

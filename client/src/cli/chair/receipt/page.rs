@@ -35,18 +35,18 @@ pub(crate) struct Page {
 impl Page {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
-        let unverified = super::read_whole(&self.file)?;
+        let unverified = super::read_full(&self.file)?;
         trust::require_known_kind(&unverified, &opened.election)?;
-        let checked = super::require_valid(&self.file, &unverified, &opened.election);
-        let (verification, receipt) = checked.map_err(|failure| {
+        let result = super::require_valid(&self.file, &unverified, &opened.election);
+        let (verification, receipt) = result.map_err(|failure| {
             failure.advise("`tally receipt verify FILE` shows every check; no page was written")
         })?;
-        let (_, code) = qr::encode(&unverified, &opened.election)?;
+        let (_, qr_code) = qr::encode(&unverified, &opened.election)?;
         let page = PageContent {
             election: &opened.election,
             verification: &verification,
             receipt: &receipt,
-            qr: qr::to_svg(&code),
+            qr: qr::to_svg(&qr_code),
         };
         files::write_new(&self.out, page.html().as_bytes())?;
         if opened.election.latest().rules().embargo().is_some() {
@@ -69,7 +69,7 @@ struct PageContent<'r> {
 impl PageContent<'_> {
     fn html(&self) -> String {
         let (receipt, election) = (self.receipt, self.election);
-        let what = match receipt.leaf().unit() {
+        let subject = match receipt.leaf().unit() {
             Some(unit) => format!("{} of unit {unit}", receipt.leaf().kind()),
             None => receipt.leaf().kind().to_string(),
         };
@@ -77,7 +77,7 @@ impl PageContent<'_> {
             ElectionKind::Rehearsal => "<p class=\"rehearsal\">REHEARSAL: does not count</p>\n",
             ElectionKind::Live => "",
         };
-        let level = match receipt.level() {
+        let level_text = match receipt.level() {
             ReceiptLevel::Receipt => "a majority of the nodes has stored it",
             ReceiptLevel::Final => "final: the strong quorum and an outside witness have signed it",
         };
@@ -91,8 +91,8 @@ impl PageContent<'_> {
         format!(
             "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n\
              <title>Receipt {code}</title>\n<style>{STYLE}</style></head><body>\n{banner}\
-             <h1>Receipt: {what}</h1>\n\
-             <p>Election <b>{id}</b>, fingerprint <b>{fingerprint}</b>; leaf {index} of the log; {level}.</p>\n\
+             <h1>Receipt: {subject}</h1>\n\
+             <p>Election <b>{id}</b>, fingerprint <b>{fingerprint}</b>; leaf {index} of the log; {level_text}.</p>\n\
              <div class=\"top\"><div><p class=\"code\">{code}</p>\n<pre>{figures}</pre></div>\n{qr}</div>\n\
              <h2>What was checked</h2>\n<ul>\n{checks}</ul>\n\
              <p>This proves that the report was recorded. It does not prove that the report still counts for the unit; only the log shows that.</p>\n\
@@ -101,18 +101,18 @@ impl PageContent<'_> {
              with the election's bundle, whose fingerprint was published before the night.</p>\n\
              <pre class=\"file\">{file}</pre>\n</body></html>\n",
             code = receipt.code(),
-            what = escape(&what),
+            subject = escape(&subject),
             id = escape(election.id().as_str()),
             index = receipt.index(),
             figures = escape(&figures_text(receipt.leaf(), election)),
-            qr = self.qr.trim_start_matches(XML_HEAD),
+            qr = self.qr.trim_start_matches(XML_PROLOG),
             file = escape(&file),
         )
     }
 }
 
 /// An SVG inside HTML has no XML declaration.
-const XML_HEAD: &str = "<?xml version=\"1.0\" standalone=\"yes\"?>";
+const XML_PROLOG: &str = "<?xml version=\"1.0\" standalone=\"yes\"?>";
 
 const STYLE: &str = "\
 @page{margin:15mm}body{font:11pt/1.4 system-ui,sans-serif;max-width:180mm;margin:8mm auto;color:#000;background:#fff}\

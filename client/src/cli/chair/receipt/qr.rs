@@ -41,32 +41,32 @@ pub(crate) struct Qr {
 }
 
 /// The largest QR code version that people can scan from paper.
-const MAX_VERSION: i16 = 25;
+const MAX_QR_VERSION: i16 = 25;
 
 /// The levels of error correction, highest first, so that a stained sheet can still be scanned.
-const LEVELS: [EcLevel; 3] = [EcLevel::Q, EcLevel::M, EcLevel::L];
+const CORRECTION_LEVELS: [EcLevel; 3] = [EcLevel::Q, EcLevel::M, EcLevel::L];
 
 impl Qr {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
-        let receipt = super::read_whole(&self.file)?;
-        let (text, code) = encode(&receipt, &opened.election)?;
+        let receipt = super::read_full(&self.file)?;
+        let (text, qr) = encode(&receipt, &opened.election)?;
         if let Some(file) = &self.svg {
-            files::write_new(file, to_svg(&code).as_bytes())?;
+            files::write_new(file, to_svg(&qr).as_bytes())?;
         }
-        let draws = self.svg.is_none() && !self.text && !output.json;
-        let code = match terminal_columns().filter(|_| draws) {
-            Some(columns) => fit_to_terminal(&text, code, columns)?,
-            None => code,
+        let will_draw = self.svg.is_none() && !self.text && !output.json;
+        let qr = match terminal_columns().filter(|_| will_draw) {
+            Some(columns) => fit_to_terminal(&text, qr, columns)?,
+            None => qr,
         };
-        let (version, modules) = (version_number(code.version()), code.width());
+        let (version, modules) = (version_number(qr.version()), qr.width());
         let svg = self.svg.as_ref().map(|file| file.display().to_string());
         output.say(&format!("version {version}, {modules} modules wide"));
         let value = json!({ "text": text, "version": version, "modules": modules, "svg": svg });
         output.result("tally.receipt-qr/v1", &without_nulls(value), || match svg {
             Some(file) => format!("wrote {file}"),
             None if self.text => text,
-            None => draw_on_terminal(&code),
+            None => draw_on_terminal(&qr),
         })
     }
 }
@@ -80,58 +80,61 @@ pub(crate) fn encode(
         .or_fail(Exit::CannotVerify, "this receipt has no short form")
         .advise("`tally election bundle DIR` fetches the newest bundle")?
         .to_text();
-    let fits = |level| {
-        let code = QrCode::with_error_correction_level(&text, level).ok()?;
-        (version_number(code.version()) <= MAX_VERSION).then_some(code)
+    let encode_at = |level| {
+        let qr = QrCode::with_error_correction_level(&text, level).ok()?;
+        (version_number(qr.version()) <= MAX_QR_VERSION).then_some(qr)
     };
-    let code = LEVELS.into_iter().find_map(fits).ok_or_else(|| {
-        Failure::new(Exit::Failed, "the receipt is too large for a QR code")
-            .why(format!(
-                "{} characters in version {MAX_VERSION}",
-                text.len()
-            ))
-            .advise("give people the file itself, or `tally receipt page`")
-    })?;
-    Ok((text, code))
+    let qr = CORRECTION_LEVELS
+        .into_iter()
+        .find_map(encode_at)
+        .ok_or_else(|| {
+            Failure::new(Exit::Failed, "the receipt is too large for a QR code")
+                .why(format!(
+                    "{} characters in version {MAX_QR_VERSION}",
+                    text.len()
+                ))
+                .advise("give people the file itself, or `tally receipt page`")
+        })?;
+    Ok((text, qr))
 }
 
 /// The code as an SVG picture with its quiet zone.
-pub(crate) fn to_svg(code: &QrCode) -> String {
-    code.render::<svg::Color<'_>>()
+pub(crate) fn to_svg(qr: &QrCode) -> String {
+    qr.render::<svg::Color<'_>>()
         .min_dimensions(320, 320)
         .build()
 }
 
 /// A code that fits the terminal. If the code is too wide, it is made again with the lowest error correction, which is
 /// enough on a screen. If it is still too wide, this fails, because a wrapped code cannot be scanned.
-fn fit_to_terminal(text: &str, code: QrCode, columns: usize) -> Outcome<QrCode> {
-    if width(&code) <= columns {
-        return Ok(code);
+fn fit_to_terminal(text: &str, qr: QrCode, columns: usize) -> Outcome<QrCode> {
+    if width(&qr) <= columns {
+        return Ok(qr);
     }
-    let code = QrCode::with_error_correction_level(text, EcLevel::L).unwrap_or(code);
-    if width(&code) <= columns {
-        return Ok(code);
+    let qr = QrCode::with_error_correction_level(text, EcLevel::L).unwrap_or(qr);
+    if width(&qr) <= columns {
+        return Ok(qr);
     }
     Err(
         Failure::new(Exit::Failed, "the code is wider than this terminal")
-            .why(format!("it takes {} columns of {columns}", width(&code)))
+            .why(format!("it takes {} columns of {columns}", width(&qr)))
             .advise("make the window wider, or write a picture with --svg FILE"),
     )
 }
 
 /// Draws the code with half blocks.
-fn draw_on_terminal(code: &QrCode) -> String {
+fn draw_on_terminal(qr: &QrCode) -> String {
     // Light modules are drawn in the text colour, so the code is dark on light if the terminal's
     // background is dark.
-    code.render::<unicode::Dense1x2>()
+    qr.render::<unicode::Dense1x2>()
         .dark_color(unicode::Dense1x2::Light)
         .light_color(unicode::Dense1x2::Dark)
         .build()
 }
 
 /// The width of a code in columns, with its quiet zone of four modules on each side.
-fn width(code: &QrCode) -> usize {
-    code.width().saturating_add(8)
+fn width(qr: &QrCode) -> usize {
+    qr.width().saturating_add(8)
 }
 
 /// The width of the terminal on standard output; `None` if it is not a terminal.
@@ -154,8 +157,8 @@ mod tests {
     fn a_code_fits_the_terminal_or_is_refused() {
         let text = "A".repeat(440);
         let fit_to_terminal = |columns| {
-            let code = QrCode::with_error_correction_level(&text, EcLevel::Q).unwrap();
-            fit_to_terminal(&text, code, columns)
+            let qr = QrCode::with_error_correction_level(&text, EcLevel::Q).unwrap();
+            fit_to_terminal(&text, qr, columns)
         };
         for (columns, widest) in [(89, 89), (88, 69), (69, 69)] {
             let drawn = draw_on_terminal(&fit_to_terminal(columns).unwrap());

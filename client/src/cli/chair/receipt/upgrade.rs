@@ -91,7 +91,7 @@ impl UpgradeReceipt {
         let connections = self.reader.connect(output, &self.remote.network)?;
         let (mut upgraded, mut waiting) = (Vec::new(), Vec::new());
         for file in &self.files {
-            let unverified = super::read_whole(file)?;
+            let unverified = super::read_full(file)?;
             trust::require_known_kind(&unverified, &opened.election)?;
             let current = super::require_valid(file, &unverified, &opened.election);
             let (_, current) = current.map_err(|failure| {
@@ -99,9 +99,9 @@ impl UpgradeReceipt {
                     .advise("`tally receipt verify FILE` names every check; nothing was replaced")
             })?;
             match fetch_final(&connections, &opened.election, file, &current).await? {
-                Ok(fetch_final) => {
-                    if let Some(receipt) = fetch_final {
-                        replace(file, &receipt.to_bytes())?;
+                Ok(upgrade) => {
+                    if let Some(receipt) = upgrade {
+                        replace_file(file, &receipt.to_bytes())?;
                     }
                     upgraded.push(file.display().to_string());
                 }
@@ -110,11 +110,11 @@ impl UpgradeReceipt {
         }
         let answer = json!({ "final": upgraded, "waiting": waiting });
         output.result("tally.receipts-upgraded/v1", &answer, || {
-            let done = upgraded.iter().map(|file| format!("final: {file}"));
+            let final_lines = upgraded.iter().map(|file| format!("final: {file}"));
             let waiting = waiting
                 .iter()
                 .map(|item| format!("not yet: {}: {}", item.file, item.sentence));
-            done.chain(waiting).collect::<Vec<_>>().join("\n")
+            final_lines.chain(waiting).collect::<Vec<_>>().join("\n")
         })?;
         Ok(Exit::CannotVerify.unless(waiting.is_empty()))
     }
@@ -170,20 +170,20 @@ impl Fetch {
         }
         files::write_new(&self.out, &receipt.to_bytes())?;
         let file = self.out.display().to_string();
-        let fetched = json!({
+        let value = json!({
             "receipt": file,
             "leaf_index": receipt.index().get(),
             "code": receipt.code().to_string(),
             "level": receipt.level().to_string(),
         });
-        output.result("tally.receipt-fetched/v1", &fetched, || {
+        output.result("tally.receipt-fetched/v1", &value, || {
             format!("{}\nwrote {file}", receipt_text(&receipt))
         })
     }
 }
 
 fn pending_failure(level: ReceiptLevel, missing: &MissingSignatures) -> Failure {
-    let now = match level {
+    let advice = match level {
         ReceiptLevel::Receipt => "the leaf is recorded; try again in a moment",
         ReceiptLevel::Final => {
             "the leaf is recorded; try again when they have signed, or use --level receipt"
@@ -194,7 +194,7 @@ fn pending_failure(level: ReceiptLevel, missing: &MissingSignatures) -> Failure 
         format!("there is no receipt of level {level} yet"),
     )
     .why(missing.to_text())
-    .advise(now)
+    .advise(advice)
 }
 
 impl From<Level> for ReceiptLevel {
@@ -292,7 +292,7 @@ fn is_receipt_of(leaf: &v1::get_receipt_request::Leaf, receipt: &Receipt) -> boo
 }
 
 /// Replaces a file atomically.
-fn replace(file: &Path, bytes: &[u8]) -> Outcome<()> {
+fn replace_file(file: &Path, bytes: &[u8]) -> Outcome<()> {
     let write = || {
         let name = file.file_name().and_then(OsStr::to_str);
         let name = name.ok_or_else(|| io::Error::other("its name is not UTF-8"))?;

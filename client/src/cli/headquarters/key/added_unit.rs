@@ -111,7 +111,7 @@ impl AddedUnitCards {
             let key = SignerKey::from_seed(name, SystemRandom.card_seed());
             let enrol = Enrol {
                 header: session.header(),
-                place: slot_place(unit, slot),
+                place: key_place(unit, slot),
                 key: key.verifier().clone(),
                 replaces: None,
                 reason: reason.clone(),
@@ -146,25 +146,25 @@ async fn addition_act(
     reason: &StatedReason,
 ) -> Outcome<Option<Leaf>> {
     let amendment = Amendment::Add(unit.clone());
-    if let Some(existing) = session.unit(&unit.id).await {
+    if let Some(listed_unit) = session.unit(&unit.id).await {
         let log = holder::fetch_leaves(session.output, session.live_connections()).await;
         let is_added = |leaf: &Leaf| matches!(leaf, Leaf::Roster(it) if it.amendment == amendment);
         let has_key =
-            |slot| !holder::holders(&session.election, &log, &slot_place(unit, slot)).is_empty();
-        let id_taken = Failure::new(
+            |slot| !holder::holders(&session.election, &log, &key_place(unit, slot)).is_empty();
+        let duplicate_id = Failure::new(
             Exit::Usage,
             format!("`{}` is already on the roster", unit.id),
         );
         return if SLOTS.into_iter().any(has_key) {
-            Err(id_taken.why(format!("{} has a key already", existing.name)).advise(format!(
+            Err(duplicate_id.why(format!("{} has a key already", listed_unit.name)).advise(format!(
                 "choose another id, or make a single card with `tally key replace --unit {} --print-card FILE`",
                 unit.id
             )))
         } else if log.iter().any(is_added) {
             Ok(None)
         } else {
-            Err(id_taken
-                .why(format!("its line is `{}`", existing.to_line()))
+            Err(duplicate_id
+                .why(format!("its line is `{}`", listed_unit.to_line()))
                 .advise("choose another id; to print that unit's cards, give the same values"))
         };
     }
@@ -175,7 +175,7 @@ async fn addition_act(
     })))
 }
 
-fn slot_place(unit: &Unit, slot: Slot) -> Place {
+fn key_place(unit: &Unit, slot: Slot) -> Place {
     let unit = unit.id.clone();
     Place::Slot { unit, slot }
 }

@@ -55,19 +55,19 @@ pub(super) struct CardLayout {
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
     pub(super) pages: Option<String>,
     #[command(flatten)]
-    second: SecondPages,
+    second_pages: SecondPages,
 }
 
 impl CardLayout {
     /// The addresses for the cards. It warns if they would lead to no page.
     pub(super) fn addresses(&self, election: &Election) -> Outcome<Option<CardAddresses>> {
-        let Some(first) = &self.pages else {
+        let Some(url) = &self.pages else {
             warn(
                 "without --pages URL or TALLY_PAGES a card has no address, and its code opens no page",
             );
             return Ok(None);
         };
-        self.second.addresses(first, election).map(Some)
+        self.second_pages.addresses(url, election).map(Some)
     }
 
     /// The PDF of these cards.
@@ -137,14 +137,14 @@ impl KeyCards {
             ids => ids.contains(&unit.id),
         };
         let units: Vec<&Unit> = roster.units().filter(is_selected).collect();
-        let unknown = self.unit.iter().filter(|id| roster.unit(id).is_none());
-        let unknown: Vec<String> = unknown
+        let unknown_ids = self.unit.iter().filter(|id| roster.unit(id).is_none());
+        let unknown_ids: Vec<String> = unknown_ids
             .map(|id| format!("the bundle has no unit `{id}`"))
             .collect();
-        if unknown.is_empty() && !units.is_empty() {
+        if unknown_ids.is_empty() && !units.is_empty() {
             return Ok(units);
         }
-        Err(Failure::new(Exit::Usage, "no card was printed").why_each(unknown).advise(
+        Err(Failure::new(Exit::Usage, "no card was printed").why_each(unknown_ids).advise(
             "`tally election show --units` lists the ids; for a precinct that was added later, repeat its \
              `tally roster add` with --print-cards FILE",
         ))
@@ -180,8 +180,8 @@ fn check_roll_key(
     key: &VerifierKey,
     path: &Path,
 ) -> Outcome<()> {
-    let known = election.latest().chair_key(unit, slot);
-    if known.is_some_and(|known| known.to_string() == key.to_string()) {
+    let roll_key = election.latest().chair_key(unit, slot);
+    if roll_key.is_some_and(|roll_key| roll_key.to_string() == key.to_string()) {
         return Ok(());
     }
     Err(Failure::new(
@@ -198,8 +198,8 @@ fn check_roll_key(
 impl FromCard {
     pub(super) fn run(self, output: Output) -> Outcome {
         let key = self.key(output)?;
-        if let Some(printed) = self.key_id {
-            key_card::check_id(&key, printed)?;
+        if let Some(printed_id) = self.key_id {
+            key_card::check_id(&key, printed_id)?;
         }
         let key = SecretKey::Signer(key);
         self.passphrases

@@ -32,9 +32,9 @@ pub(in crate::cli::headquarters) fn holders(
         if let Leaf::Enrol(enrol) = leaf
             && enrol.place == *place
         {
-            let new = KeyReference::from(&enrol.key);
-            holders.retain(|holder| Some(holder) != enrol.replaces.as_ref() && *holder != new);
-            holders.push(new);
+            let new_key = KeyReference::from(&enrol.key);
+            holders.retain(|holder| Some(holder) != enrol.replaces.as_ref() && *holder != new_key);
+            holders.push(new_key);
         }
         if let Leaf::Revoke(revoke) = leaf {
             holders.retain(|holder| *holder != revoke.key);
@@ -49,10 +49,10 @@ pub(in crate::cli::headquarters) fn known_keys(
     leaves: &[Leaf],
 ) -> Vec<KeyReference> {
     let latest = election.latest();
-    let roles = Role::ALL
+    let role_keys = Role::ALL
         .iter()
         .flat_map(|role| latest.manifest().keys_of(*role));
-    let mut keys: Vec<KeyReference> = roles.map(KeyReference::from).collect();
+    let mut keys: Vec<KeyReference> = role_keys.map(KeyReference::from).collect();
     for unit in latest.roster().units() {
         let slots = [Slot::A, Slot::B, Slot::S].map(|slot| latest.chair_key(&unit.id, slot));
         keys.extend(slots.iter().flatten().map(KeyReference::from));
@@ -71,18 +71,18 @@ pub(in crate::cli::headquarters) fn trusted_predecessor(
     leaves: &[Leaf],
     key: &KeyReference,
 ) -> Option<KeyReference> {
-    let mut earlier = None;
+    let mut predecessor = None;
     for leaf in leaves {
         if let Leaf::Enrol(enrol) = leaf
             && KeyReference::from(&enrol.key) == *key
         {
-            earlier.clone_from(&enrol.replaces);
+            predecessor.clone_from(&enrol.replaces);
         }
         if let Leaf::Revoke(revoke) = leaf {
-            earlier.take_if(|it| *it == revoke.key && revoke.earlier == Earlier::Doubt);
+            predecessor.take_if(|it| *it == revoke.key && revoke.earlier == Earlier::Doubt);
         }
     }
-    earlier
+    predecessor
 }
 
 /// Fetches the log's leaves from the first node that sends them. If none does, tells the user that only the bundle is

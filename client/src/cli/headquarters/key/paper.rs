@@ -67,17 +67,17 @@ pub(super) fn card(
         ),
     };
     let mut card = key_card(election, title, ("unit / precinto", label), key, advice);
-    let mut night_facts = Vec::new();
+    let mut contacts = Vec::new();
     if let Some(pages) = pages {
         let fingerprint = Fingerprint::of(*election.genesis());
         let link = |pages: &str| chair::page_of(pages, key, fingerprint);
         card.scan = Some(link(&pages.first));
         card.second = pages.second_code("/report", link);
-        night_facts.push(("page / página".to_owned(), chair::address_of(&pages.first)));
+        contacts.push(("page / página".to_owned(), chair::address_of(&pages.first)));
     }
-    night_facts.push(telephone(election));
+    contacts.push(telephone(election));
     // The facts that a chair needs on the night come before those that a program asks for.
-    card.facts.splice(1..1, night_facts);
+    card.facts.splice(1..1, contacts);
     card
 }
 

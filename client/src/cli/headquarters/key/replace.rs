@@ -67,7 +67,7 @@ pub(crate) struct ReplaceKey {
     #[arg(long, value_name = "FILE", conflicts_with = "out")]
     verifier: Option<PathBuf>,
     #[command(flatten)]
-    made: NewKeyFiles,
+    new_files: NewKeyFiles,
     #[command(flatten)]
     why: ReasonFlag,
     #[command(flatten)]
@@ -97,14 +97,14 @@ impl ReplaceKey {
     pub(crate) fn run(mut self: Box<Self>, output: Output) -> Outcome {
         let place = self.place()?;
         // If a second signature is missing, the notes are written beside the new key.
-        let stem = self.made.out.as_ref().or(self.verifier.as_ref());
-        if let Some(stem) = stem.or(self.made.print_card.as_ref()) {
+        let stem = self.new_files.out.as_ref().or(self.verifier.as_ref());
+        if let Some(stem) = stem.or(self.new_files.print_card.as_ref()) {
             self.signers
                 .sign_only_if_alone(&stem.with_extension("note"));
         }
         let paths = [
-            &self.made.out,
-            &self.made.print_card,
+            &self.new_files.out,
+            &self.new_files.print_card,
             &self.signers.options.sign_only,
         ];
         for file in paths.into_iter().flatten() {
@@ -134,7 +134,7 @@ impl ReplaceKey {
     async fn replace(self, output: Output, place: Place) -> Outcome {
         let mut session = self.signers.open(output).await?;
         let name = key_name(session.election.id(), &place, self.person.as_deref())?;
-        let old = match &self.replaces {
+        let old_key = match &self.replaces {
             Some(file) => Some(KeyReference::from(&files::read_verifier(file)?)),
             None => current_key(&session, &place, &name, self.stolen).await?,
         };
@@ -145,16 +145,19 @@ impl ReplaceKey {
             let verifier = key.verifier().clone();
             (Some(key), verifier)
         };
-        let card = self.made.card(&session, &place, new_key.as_ref()).await?;
+        let card = self
+            .new_files
+            .card(&session, &place, new_key.as_ref())
+            .await?;
         let mut leaves = vec![Leaf::Enrol(Enrol {
             header: session.header(),
             place: place.clone(),
             key: verifier.clone(),
-            replaces: old.clone(),
+            replaces: old_key.clone(),
             reason: self.why.reason.clone(),
         })];
         if self.stolen {
-            leaves.push(revoke(&session, old.as_ref(), self.why.reason)?);
+            leaves.push(revocation(&session, old_key.as_ref(), self.why.reason)?);
         }
         for leaf in &leaves {
             session.check_signers(leaf, &[])?;
@@ -169,19 +172,19 @@ impl ReplaceKey {
         }
         session.confirm("Make the new key and sign these acts?")?;
 
-        let notes = sign(&mut session, &leaves, new_key.as_ref(), old.as_ref())?;
+        let notes = sign(&mut session, &leaves, new_key.as_ref(), old_key.as_ref())?;
         let mut facts = Facts::default()
             .with("place", place_text(&place))
             .with("name", verifier.name().as_str())
             .with("id", verifier.id().to_string())
             .with("verifier", verifier.to_string())
-            .with_any("replaces", old.map(|old| old.id.to_string()))
+            .with_any("replaces", old_key.map(|old_key| old_key.id.to_string()))
             .with("stolen", self.stolen);
         if let Some(key) = new_key {
-            facts = self.made.save(output, key, card, facts)?;
+            facts = self.new_files.save(output, key, card, facts)?;
         }
         match &session.options.sign_only {
-            Some(file) => write_for_second(&session, file, &notes, facts),
+            Some(file) => save_half_signed(&session, file, &notes, facts),
             None => send(&session, &notes, facts).await,
         }
     }
@@ -202,7 +205,9 @@ impl NewKeyFiles {
         let card = match place {
             Place::Slot { unit, slot } => {
                 let name = match session.unit(unit).await {
-                    Some(known) => paper::unit_label(election.latest().roster(), &known),
+                    Some(listed_unit) => {
+                        paper::unit_label(election.latest().roster(), &listed_unit)
+                    }
                     None => unit.to_string(),
                 };
                 let pages = self.layout.addresses(election)?;
@@ -243,14 +248,14 @@ impl NewKeyFiles {
 fn sign(
     session: &mut SigningSession,
     leaves: &[Leaf],
-    new: Option<&SignerKey>,
-    old: Option<&KeyReference>,
+    new_key: Option<&SignerKey>,
+    old_key: Option<&KeyReference>,
 ) -> Outcome<Vec<SignedNote>> {
     let mut notes = Vec::new();
     for leaf in leaves {
         notes.push(session.sign(leaf, Vec::new())?);
-        if let (Some(new), Some(old)) = (new, old) {
-            session.replace_key(old, new);
+        if let (Some(new_key), Some(old_key)) = (new_key, old_key) {
+            session.replace_key(old_key, new_key);
         }
     }
     Ok(notes)
@@ -283,17 +288,17 @@ async fn send(session: &SigningSession, notes: &[SignedNote], facts: Facts) -> O
             .iter()
             .map(|result| format!("{}: {}", result.entry, result.words)),
     );
-    let mut exits = results.iter().map(|results| results.exit);
+    let mut exits = results.iter().map(|result| result.exit);
     let exit = exits.find(|exit| *exit != Exit::Done);
     let facts = facts.with("sent", results);
-    let done = session
+    let printed_exit = session
         .output
         .result("tally.key-replaced/v1", &facts, || lines.join("\n"))?;
-    Ok(exit.unwrap_or(done))
+    Ok(exit.unwrap_or(printed_exit))
 }
 
 /// Writes the notes for the second registrar: `new.note` and `new.revoke.note`.
-fn write_for_second(
+fn save_half_signed(
     session: &SigningSession,
     file: &Path,
     notes: &[SignedNote],
@@ -330,18 +335,18 @@ fn place_text(place: &Place) -> String {
     }
 }
 
-fn revoke(
+fn revocation(
     session: &SigningSession,
-    old: Option<&KeyReference>,
+    old_key: Option<&KeyReference>,
     reason: StatedReason,
 ) -> Outcome<Leaf> {
-    let old = old.ok_or_else(|| {
+    let old_key = old_key.ok_or_else(|| {
         let what = "this place has no key, so none can be revoked";
         Failure::new(Exit::Usage, what).advise("give the stolen public key with --replaces FILE")
     })?;
     Ok(Leaf::Revoke(Revoke {
         header: session.header(),
-        key: old.clone(),
+        key: old_key.clone(),
         earlier: Earlier::Doubt,
         reason,
     }))
@@ -357,17 +362,19 @@ async fn current_key(
     let leaves = holder::fetch_leaves(session.output, session.connections.as_ref()).await;
     let holders = holder::holders(&session.election, &leaves, place);
     let has_name = |holder: &&KeyReference| holder.name == *name;
-    let named: Vec<&KeyReference> = holders.iter().filter(has_name).collect();
-    match (named.as_slice(), place) {
-        ([one], _) => {
-            if let Some(earlier) = holder::trusted_predecessor(&leaves, one).filter(|_| is_stolen) {
-                let (new, old) = (one.id, earlier.id);
+    let matching_keys: Vec<&KeyReference> = holders.iter().filter(has_name).collect();
+    match (matching_keys.as_slice(), place) {
+        ([key], _) => {
+            if let Some(predecessor) =
+                holder::trusted_predecessor(&leaves, key).filter(|_| is_stolen)
+            {
+                let (new_id, old_id) = (key.id, predecessor.id);
                 warn(&format!(
-                    "this revokes {new}, which has replaced {old} already. If {old} is the stolen key, \
-                     run `tally revoke --key-id {old} --doubt` instead; otherwise what it signed keeps counting"
+                    "this revokes {new_id}, which has replaced {old_id} already. If {old_id} is the stolen key, \
+                     run `tally revoke --key-id {old_id} --doubt` instead; otherwise what it signed keeps counting"
                 ));
             }
-            Ok(Some((*one).clone()))
+            Ok(Some((*key).clone()))
         }
         ([], Place::Slot { .. }) => {
             session.output.say("this place has no key now");
@@ -382,7 +389,7 @@ async fn current_key(
             )
         }
         (_, _) => {
-            let keys: Vec<String> = named.iter().map(ToString::to_string).collect();
+            let keys: Vec<String> = matching_keys.iter().map(ToString::to_string).collect();
             Err(
                 Failure::new(Exit::Usage, "this place has more than one key")
                     .why(keys.join(", "))
@@ -396,8 +403,8 @@ async fn current_key(
 fn key_name(election: &ElectionId, place: &Place, person: Option<&str>) -> Outcome<KeyName> {
     let name = match (place, person) {
         (Place::Slot { unit, slot }, _) => format!("{election}/{unit}/{slot}"),
-        (Place::Role(_), Some(whole)) if whole.starts_with(&format!("{election}/")) => {
-            whole.to_owned()
+        (Place::Role(_), Some(full_name)) if full_name.starts_with(&format!("{election}/")) => {
+            full_name.to_owned()
         }
         (Place::Role(_), Some(person)) => format!("{election}/hq/{person}"),
         (Place::Role(_), None) => {

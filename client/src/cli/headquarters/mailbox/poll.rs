@@ -39,9 +39,9 @@ pub(super) struct Poller {
     /// Messages that headquarters has but the server could not mark.
     unmarked: BTreeSet<MessageKey>,
     /// Failed attempts for each message that the server did not deliver.
-    failed: BTreeMap<MessageKey, u32>,
+    failure_counts: BTreeMap<MessageKey, u32>,
     /// The bytes that may still be downloaded before a warning, if the server has a daily limit.
-    until_warning: Option<usize>,
+    bytes_left: Option<usize>,
 }
 
 /// Gmail lets a mailbox download 2,500 MB a day.
@@ -53,24 +53,24 @@ impl Poller {
         let is_gmail =
             ["imap.gmail.com", "imap.googlemail.com"].contains(&host.to_lowercase().as_str());
         Self {
-            until_warning: is_gmail.then_some(GMAIL_WARNING_BYTES),
+            bytes_left: is_gmail.then_some(GMAIL_WARNING_BYTES),
             ..Self::default()
         }
     }
 
     /// Warns once if the downloads come near the server's limit. Returns whether it has warned now.
     fn count_download(&mut self, bytes: usize) -> bool {
-        let Some(remaining) = self.until_warning else {
+        let Some(remaining) = self.bytes_left else {
             return false;
         };
-        self.until_warning = remaining.checked_sub(bytes);
-        if self.until_warning.is_none() {
+        self.bytes_left = remaining.checked_sub(bytes);
+        if self.bytes_left.is_none() {
             warn(
                 "2,000 of the 2,500 MB that Gmail delivers in a day are used; at the limit it locks the mailbox for \
                  hours. Tell the chairs another address now, and run this program for that mailbox too",
             );
         }
-        self.until_warning.is_none()
+        self.bytes_left.is_none()
     }
 
     /// Brings every message that is not marked. The nodes are told that the mailbox was read only if there was no
@@ -80,14 +80,14 @@ impl Poller {
         mailbox: &mut Mailbox,
         delivery: &Delivery,
     ) -> Result<(), PollError> {
-        let validity = mailbox.validity();
-        let mut untaken = mailbox.untaken().await?;
-        untaken.retain(|number| !self.unmarked.contains(&(validity, *number)));
-        untaken.sort_by_key(|number| self.failed.get(&(validity, *number)).copied());
-        for number in untaken {
-            let key = (validity, number);
-            let raw = match mailbox.message(number).await {
-                Ok(Some(raw)) => raw,
+        let uid_validity = mailbox.validity();
+        let mut numbers = mailbox.untaken().await?;
+        numbers.retain(|number| !self.unmarked.contains(&(uid_validity, *number)));
+        numbers.sort_by_key(|number| self.failure_counts.get(&(uid_validity, *number)).copied());
+        for number in numbers {
+            let key = (uid_validity, number);
+            let bytes = match mailbox.message(number).await {
+                Ok(Some(bytes)) => bytes,
                 Ok(None) => continue,
                 Err(error) => {
                     if error.pause().is_none() {
@@ -96,8 +96,8 @@ impl Poller {
                     return Err(error.into());
                 }
             };
-            self.count_download(raw.len());
-            let photographs = delivery.enqueue_message(&raw).await?;
+            self.count_download(bytes.len());
+            let photographs = delivery.enqueue_message(&bytes).await?;
             self.counts.messages = self.counts.messages.saturating_add(1);
             let photographs = u64::try_from(photographs).unwrap_or(u64::MAX);
             self.counts.photographs = self.counts.photographs.saturating_add(photographs);
@@ -139,13 +139,13 @@ impl Poller {
         error: &MailboxError,
         delivery: &Delivery,
     ) -> Result<(), NotDone> {
-        let attempts = self.failed.entry(key).or_default();
+        let attempts = self.failure_counts.entry(key).or_default();
         *attempts = attempts.saturating_add(1);
         if *attempts < MAX_ATTEMPTS {
             return Ok(());
         }
-        let (validity, number) = key;
-        let name = format!("message {number} of mailbox state {validity}");
+        let (uid_validity, number) = key;
+        let name = format!("message {number} of mailbox state {uid_validity}");
         delivery
             .send_act(Act::Mail(undelivered_item(&name, error)))
             .await?;

@@ -10,8 +10,8 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
     let (mut rules, mut roster) = (latest.rules().clone(), latest.roster().clone());
     let mut lines = vec!["Amend the election; the results page lists every change".to_owned()];
     for edit in &amend.edits {
-        let applied = edit.apply(&mut rules, &mut roster, &[]);
-        let before = applied.ok().and_then(|applied| applied.before);
+        let result = edit.apply(&mut rules, &mut roster, &[]);
+        let before = result.ok().and_then(|result| result.before);
         let edit = edit.clone();
         lines.push(format!("  {}", AppliedEdit { edit, before }.words(&rules)));
     }

@@ -89,7 +89,7 @@ impl SigningSession {
     }
 
     /// Describes acts and their effect, asks, signs and sends them, and prints the outcome with the state.
-    pub(crate) async fn settle(
+    pub(crate) async fn confirm_and_send(
         &self,
         question: &str,
         acts: &Acts,
@@ -100,8 +100,8 @@ impl SigningSession {
         for act in &acts.named {
             self.check_signers(&act.leaf, &act.signatures)?;
         }
-        let needed = answer.and_then(|it| usize::try_from(it.signers).ok());
-        signers.needed = signers.needed.max(needed.unwrap_or_default());
+        let signer_count = answer.and_then(|it| usize::try_from(it.signers).ok());
+        signers.needed = signers.needed.max(signer_count.unwrap_or_default());
         let wording = self.wording_for(leaf, answer).await;
         let description = self.describe(acts, answer, &wording);
         if !self.options.dry_run {
@@ -124,13 +124,14 @@ impl SigningSession {
             return self.write_notes(file, leaf, &notes, &signers);
         }
         let result = self.send_all(&notes).await?;
-        self.with_state(result, leaf).await.print(self.output)
+        self.with_night_state(result, leaf).await.print(self.output)
     }
 
     /// The session's wording, with the election's time zone if a warning or a certification has a time.
     async fn wording_for(&self, leaf: &Leaf, answer: Option<&ActEffect>) -> Wording {
-        let certifies = matches!(leaf, Leaf::Close(close) if close.certified().is_some());
-        if certifies || answer.is_some_and(|it| it.warnings.iter().any(|warning| warning.time > 0))
+        let is_certification = matches!(leaf, Leaf::Close(close) if close.certified().is_some());
+        if is_certification
+            || answer.is_some_and(|it| it.warnings.iter().any(|warning| warning.time > 0))
         {
             self.wording_with_zone().await
         } else {
@@ -242,7 +243,7 @@ impl SigningSession {
     }
 
     /// Adds the state after a recorded act to its outcome.
-    async fn with_state(&self, mut result: SendResult, leaf: &Leaf) -> SendResult {
+    async fn with_night_state(&self, mut result: SendResult, leaf: &Leaf) -> SendResult {
         if result.state != "receipted" {
             return result;
         }
