@@ -333,7 +333,7 @@ async fn a_chair_reports_straight_from_the_card() {
     let path = text(&path);
     let seed = stage.chair(&unit).unwrap().seed();
     let genesis = *stage.cluster.election.genesis().as_bytes();
-    let groups = keyfile::card_groups(&seed, &genesis);
+    let groups = keyfile::card_chunks(&seed, &genesis);
     let submit = ["submit", &path, "--card", unit.as_str(), "--yes"];
 
     let mut misread = groups.clone();
@@ -342,7 +342,7 @@ async fn a_chair_reports_straight_from_the_card() {
     assert!(said.contains("group 4 and group 5 was misread"), "{said}");
     // The card of another unit does not match.
     let (other, _) = stage.unit(1).unwrap();
-    let stranger = keyfile::card_groups(&stage.chair(&other).unwrap().seed(), &genesis);
+    let stranger = keyfile::card_chunks(&stage.chair(&other).unwrap().seed(), &genesis);
     laptop.typed(&submit, &stranger.join(" ")).exits(2);
 
     let answer = laptop.typed(&submit, &groups.join("\n").to_lowercase());

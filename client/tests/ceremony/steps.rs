@@ -434,7 +434,7 @@ fn a_card_gives_its_key_back_typed_and_scanned() {
     let key = note::SignerKey::from_secret_text(secret.trim_end()).unwrap();
     let genesis = stage.text("desk/fingerprint.txt");
     let genesis = note::b64::decode_hash(genesis.lines().nth(1).unwrap()).unwrap();
-    let card = |key: &note::SignerKey| keyfile::card_groups(&key.seed(), genesis.as_bytes());
+    let card = |key: &note::SignerKey| keyfile::card_chunks(&key.seed(), genesis.as_bytes());
     let groups = card(&key);
     assert!(
         groups

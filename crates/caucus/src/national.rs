@@ -235,27 +235,27 @@ impl Delegation {
 
 /// Rounds descending shares up, until no seat is left. Each of equal groups gets what it would get as the last of them.
 fn round_up(shares: &mut [(&GroupId, Delegates, Sde)], seats: Delegates) -> OpenSeats {
-    let (mut spare, mut open) = (seats.get(), OpenSeats::None);
+    let (mut vacant, mut open) = (seats.get(), OpenSeats::None);
     for peers in shares.chunk_by_mut(|one, other| (one.1, &one.2) == (other.1, &other.2)) {
         let count = u64::try_from(peers.len()).unwrap_or(u64::MAX);
-        let mut undivided = spare;
+        let mut undivided = vacant;
         let mut claimed = 0;
         for (_, whole, remainder) in peers.iter_mut() {
             let owed = whole
                 .get()
                 .saturating_add((*remainder > Sde::zero()).into());
             claimed = owed.saturating_mul(count);
-            *whole = Delegates::of_sum(owed.saturating_sub(claimed.saturating_sub(spare)));
+            *whole = Delegates::of_sum(owed.saturating_sub(claimed.saturating_sub(vacant)));
             undivided = undivided.saturating_sub(whole.get());
         }
-        if claimed > spare && undivided > 0 {
+        if claimed > vacant && undivided > 0 {
             let groups = peers.iter().map(|(group, ..)| (*group).clone()).collect();
             open = OpenSeats::Tied {
                 groups,
                 seats: Delegates::of_sum(undivided),
             };
         }
-        spare = spare.saturating_sub(claimed);
+        vacant = vacant.saturating_sub(claimed);
     }
     open
 }
@@ -301,13 +301,13 @@ impl Roster {
 /// Gives the seats that whole shares leave over to the groups with the largest remainders, until equal remainders
 /// compete for too few seats. Fewer seats are left over than there are groups, because each remainder is less than one
 /// seat.
-fn give_remaining(shares: &mut [(&GroupId, Delegates, Sde)], spare: Delegates) -> OpenSeats {
+fn give_remaining(shares: &mut [(&GroupId, Delegates, Sde)], vacant: Delegates) -> OpenSeats {
     let Some(one) = Delegates::new(1) else {
         return OpenSeats::None;
     };
-    let mut spare = spare;
+    let mut vacant = vacant;
     let mut ceiling: Option<Sde> = None;
-    while spare > Delegates::ZERO {
+    while vacant > Delegates::ZERO {
         let is_lower = |rest: &Sde| ceiling.as_ref().is_none_or(|ceiling| rest < ceiling);
         let largest = shares
             .iter()
@@ -320,16 +320,16 @@ fn give_remaining(shares: &mut [(&GroupId, Delegates, Sde)], spare: Delegates) -
         let tied = shares.iter().filter(|(_, _, rest)| *rest == largest);
         let groups: Vec<GroupId> = tied.map(|(group, ..)| (*group).clone()).collect();
         let count = u64::try_from(groups.len()).unwrap_or(u64::MAX);
-        let Some(rest) = spare.get().checked_sub(count) else {
+        let Some(rest) = vacant.get().checked_sub(count) else {
             return OpenSeats::Tied {
                 groups,
-                seats: spare,
+                seats: vacant,
             };
         };
         for (_, seats, _) in shares.iter_mut().filter(|(_, _, rest)| *rest == largest) {
             *seats = seats.checked_add(one).unwrap_or(*seats);
         }
-        spare = Delegates::of_sum(rest);
+        vacant = Delegates::of_sum(rest);
         ceiling = Some(largest);
     }
     OpenSeats::None

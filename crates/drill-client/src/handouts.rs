@@ -15,7 +15,7 @@ use crate::words::{self, format_clock, unit_label};
 /// The file with the timetable and the answers.
 pub const LEADER: &str = "leader.pdf";
 /// The file with the figures that players read on the telephone.
-pub const CALLERS: &str = "callers.pdf";
+pub const CALLERS_PDF: &str = "callers.pdf";
 
 /// A document of a drill.
 pub(crate) fn document(footer: &str, blocks: Vec<Block>) -> Statement {
@@ -75,7 +75,7 @@ impl Handouts<'_> {
         let pages = calls
             .iter()
             .flat_map(|(player, entry)| self.callers_page(player, entry));
-        drill.print(CALLERS, &document(FOOTER, pages.collect()))?;
+        drill.print(CALLERS_PDF, &document(FOOTER, pages.collect()))?;
         let list = chairs_list(&calls).map_err(unwritable(&drill.folder.join(CHAIRS_LIST)))?;
         drill.write(CHAIRS_LIST, &list)
     }

@@ -10,11 +10,11 @@ use client_core::disk::{read_input, replace_secret};
 use crate::error::{FolderError, unwritable};
 
 /// The name of the list.
-pub const PLAYED: &str = "played-by-drills.txt";
+pub const PLAYED_FILE: &str = "played-by-drills.txt";
 
 /// The units in the list of the folder `chairs`. There are none if it cannot be read.
 pub(crate) fn read(chairs: &Path) -> BTreeSet<UnitId> {
-    let bytes = read_input(&chairs.join(PLAYED)).ok().flatten();
+    let bytes = read_input(&chairs.join(PLAYED_FILE)).ok().flatten();
     let text = text::decode(&bytes.unwrap_or_default()).unwrap_or_default();
     text.lines().flat_map(UnitId::parse).collect()
 }
@@ -27,6 +27,6 @@ pub fn mark_played<'u>(
     let mut played = read(chairs);
     played.extend(units.cloned());
     let lines: Vec<&str> = played.iter().map(UnitId::as_str).collect();
-    let path = chairs.join(PLAYED);
+    let path = chairs.join(PLAYED_FILE);
     replace_secret(&path, (lines.join("\n") + "\n").as_bytes()).map_err(unwritable(&path))
 }

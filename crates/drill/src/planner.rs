@@ -31,7 +31,7 @@ impl Amounts {
     }
 
     /// The given numbers, and the usual ones for the others. Those take only the units that the given numbers leave.
-    pub fn or_usual(
+    pub fn with_defaults(
         units: usize,
         mistakes: Option<usize>,
         calls: Option<usize>,

@@ -94,14 +94,14 @@ impl CardForm {
     }
 
     /// The form of the card that begins with this chunk.
-    pub fn from_first_group(chunk: &str) -> Result<Self, BadCard> {
-        let is_long = Self::Long.check_group(1, chunk).is_ok();
+    pub fn from_first_chunk(chunk: &str) -> Result<Self, BadCard> {
+        let is_long = Self::Long.check_chunk(1, chunk).is_ok();
         let form = if is_long { Self::Long } else { Self::Short };
-        form.check_group(1, chunk).map(|()| form)
+        form.check_chunk(1, chunk).map(|()| form)
     }
 
     /// Checks one chunk on its own, so that a program can ask for it again at once.
-    pub fn check_group(self, number: usize, text: &str) -> Result<(), BadCard> {
+    pub fn check_chunk(self, number: usize, text: &str) -> Result<(), BadCard> {
         let symbols = symbols_in(text).map_err(|character| BadCard::Symbol {
             chunk: number,
             character,
@@ -162,7 +162,7 @@ pub fn card_seed(secret: [u8; 16]) -> [u8; 32] {
 
 /// The chunks of a key's card, in order. They are secret. `genesis` is the hash of the election's first
 /// manifest.
-pub fn card_groups(seed: &[u8; 32], genesis: &[u8; 32]) -> Vec<String> {
+pub fn card_chunks(seed: &[u8; 32], genesis: &[u8; 32]) -> Vec<String> {
     let (form, data) = match seed.strip_suffix(SEED_SUFFIX) {
         Some(secret) => {
             let election = fingerprint_prefix(genesis).into_iter();
@@ -320,7 +320,7 @@ mod tests {
     }
 
     fn card(seed: &[u8; 32]) -> Vec<String> {
-        card_groups(seed, &GENESIS)
+        card_chunks(seed, &GENESIS)
     }
 
     fn seed_of(text: &str) -> Result<[u8; 32], BadCard> {
@@ -332,12 +332,12 @@ mod tests {
         for first in [0, 1, 77, 255] {
             for (seed, symbols) in seeds(first).into_iter().zip([35, 65]) {
                 let chunks = card(&seed);
-                let form = CardForm::from_first_group(&chunks[0]).unwrap();
+                let form = CardForm::from_first_chunk(&chunks[0]).unwrap();
                 assert_eq!(chunks.concat().len(), symbols);
                 assert_eq!(chunks.len(), form.groups());
                 let is_valid_chunk = |first: usize| {
                     let mut chunks = (first..).zip(&chunks);
-                    chunks.all(|(number, chunk)| form.check_group(number, chunk).is_ok())
+                    chunks.all(|(number, chunk)| form.check_chunk(number, chunk).is_ok())
                 };
                 assert!(is_valid_chunk(1) && !is_valid_chunk(2));
                 let text = chunks.join(" ");

@@ -25,7 +25,7 @@ use std::path::PathBuf;
 
 use note::{Algorithm, CosignerKey, KeyError, SecretKeyError, SignerKey, VerifierKey};
 
-pub use card::{BadCard, CardForm, TypedCard, card_groups, card_seed, parse_card};
+pub use card::{BadCard, CardForm, TypedCard, card_chunks, card_seed, parse_card};
 pub use disk::{read, write_new, write_over};
 pub use passphrase::{CREDENTIAL, Passphrase, credential_file};
 pub use sealed::{Salting, is_sealed_pem, open_pem, seal_pem};

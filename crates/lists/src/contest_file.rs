@@ -9,7 +9,7 @@ use crate::import::{
     self, Choice, ColumnKind, Columns, Contest, ContestColumns, ContestMarks, List, Problem,
     SheetProblems, Sheets,
 };
-use crate::table::{checked_list, has_several_sheets, problems_error};
+use crate::table::{check_table, has_several_sheets, problems_error};
 use crate::{Warn, names};
 
 /// The contests and their sheets.
@@ -28,7 +28,7 @@ impl<'f> ContestFile<'f> {
     pub fn read(file: &'f Path, sheet: Option<&str>, warn: Warn) -> Result<Self> {
         let opened = Table::read_any(file, sheet, ContestColumns::likeness);
         let is_ambiguous = opened.as_ref().is_err_and(has_several_sheets);
-        let table = checked_list(opened, file, "contests", warn).map_err(|failure| {
+        let table = check_table(opened, file, "contests", warn).map_err(|failure| {
             if is_ambiguous {
                 // --sheet chooses the sheet with the precincts.
                 failure.advise("save the sheet with the contests as a file of its own")

@@ -21,11 +21,11 @@ pub fn read_list(
     let opened = Table::read_any(file, sheet, |cell| {
         Columns::likeness(kinds, cell, overrides)
     });
-    checked_list(opened, file, contents, warn)
+    check_table(opened, file, contents, warn)
 }
 
 /// Explains why a list of `contents` could not be read, or warns of what was left out.
-pub fn checked_list(
+pub fn check_table(
     opened: std::result::Result<Table, TableError>,
     file: &Path,
     contents: &str,

@@ -71,7 +71,7 @@ pub struct Card {
     /// The content of the code to scan. If it is missing, no code is drawn.
     pub scan: Option<String>,
     /// A code for the same secret at another address.
-    pub second: Option<SecondCode>,
+    pub second: Option<SecondQr>,
     /// The text to type, in groups. Several groups are numbered. A single one is not, because people would type the
     /// number too.
     pub groups: Vec<String>,
@@ -81,7 +81,7 @@ pub struct Card {
 
 /// The smaller code at the foot of a card. It is far from the first, so that a camera sees one at a time.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SecondCode {
+pub struct SecondQr {
     /// Its content.
     pub scan: String,
     /// When to use it, with a sentence for each language.

@@ -64,12 +64,12 @@ struct ParsedState {
 }
 
 /// Whether a folder contains files of this kind.
-pub fn is_counted(folder: &Path) -> bool {
+pub fn has_vote_files(folder: &Path) -> bool {
     state_files(folder, "votes-").is_ok_and(|files| !files.is_empty())
 }
 
 /// Whether a file of any name has the columns that mark a file of votes.
-pub fn has_votes(file: &Path) -> bool {
+pub fn is_vote_file(file: &Path) -> bool {
     Table::read(file, &["candidate", "votes"]).is_ok()
 }
 

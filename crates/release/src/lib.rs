@@ -33,10 +33,10 @@ mod stamp;
 
 pub use arrivals::{Arrival, arrivals};
 pub use audit::{Audit, ExactSdes, Fraction, PlacedFinding, Population, Reproduction, Subject};
-pub use counted::{NightCount, State, has_votes, is_counted};
+pub use counted::{NightCount, State, has_vote_files, is_vote_file};
 pub use places::{Places, UnitLabel};
 pub use published::Published;
-pub use series::{Series, Step, numbered};
+pub use series::{Series, Step, snapshot_files};
 pub use sheets::Sheets;
 pub use snapshot::{Equivalents, Snapshot};
 pub use stamp::Stamp;

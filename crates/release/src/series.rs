@@ -32,7 +32,7 @@ pub struct Step {
 impl Series {
     /// Reads all numbered snapshots of `<dir>/snapshots`.
     pub fn read(dir: &Path, places: &Places, rules: &Rules) -> Result<Self, TableError> {
-        let files = numbered(&dir.join("snapshots"))?;
+        let files = snapshot_files(&dir.join("snapshots"))?;
         let read = |file: &PathBuf| Snapshot::read(file, places, rules);
         let snapshots = files.iter().map(read).collect::<Result<Vec<_>, _>>()?;
         Ok(Self::of(snapshots))
@@ -138,7 +138,7 @@ impl Step {
 }
 
 /// The snapshots of a folder in their order: files whose names begin with a digit and end in `.csv`.
-pub fn numbered(folder: &Path) -> Result<Vec<PathBuf>, TableError> {
+pub fn snapshot_files(folder: &Path) -> Result<Vec<PathBuf>, TableError> {
     let mut files = paths_in(folder)?;
     files.retain(|path| {
         let name = path.file_name().unwrap_or_default().to_string_lossy();

@@ -7,7 +7,8 @@ use caucus::{Roster, Rules, Unit, UnitId, Worksheet};
 use drill::Random;
 use drill::sheets::{Slip, slip};
 use release::{
-    NightCount, Places, Published, ReleaseError, Sheets, Snapshot, arrivals, is_counted, numbered,
+    NightCount, Places, Published, ReleaseError, Sheets, Snapshot, arrivals, has_vote_files,
+    snapshot_files,
 };
 
 use crate::contest::Contest;
@@ -100,8 +101,10 @@ impl Night {
     pub fn from_release(dir: &Path) -> Result<Self, ReleaseError> {
         let rules = Rules::iowa_2020_published();
         let places = Places::read(dir, &rules)?;
-        let files = numbered(&dir.join("snapshots"))?;
-        let last_snapshot = files.last().expect("`numbered` refuses an empty folder");
+        let files = snapshot_files(&dir.join("snapshots"))?;
+        let last_snapshot = files
+            .last()
+            .expect("`snapshot_files` refuses an empty folder");
         let snapshot = Snapshot::read(last_snapshot, &places, &rules)?;
         let mut sheets = Sheets::infer(&rules, &places.roster, &snapshot).units;
         let report = |arrival: release::Arrival| Report {
@@ -135,7 +138,7 @@ impl Night {
     pub fn read(folder: &Path) -> Result<Self, ReleaseError> {
         if contest_files::has_contests(folder) {
             contest_files::read(folder).map(Self::from_count)
-        } else if is_counted(folder) {
+        } else if has_vote_files(folder) {
             Self::counted(folder)
         } else {
             Self::from_release(folder)

@@ -39,7 +39,7 @@ pub(super) fn write_answers<'q>(
 pub(super) fn chair_card(folder: &Path, unit: &str) -> anyhow::Result<ChairCard> {
     let key = keyfile::read(&folder.join(format!("election/chairs/{unit}.key")))?;
     let seed = key.open(None)?.into_signer()?.seed();
-    let groups = keyfile::card_groups(&seed, election_in(folder)?.genesis().as_bytes());
+    let groups = keyfile::card_chunks(&seed, election_in(folder)?.genesis().as_bytes());
     Ok(ChairCard {
         unit: unit.to_owned(),
         groups: groups.join(" "),

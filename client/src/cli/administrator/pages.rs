@@ -51,7 +51,7 @@ impl ExportPages {
             .iter()
             .map(|node| format!("https://{node}"))
             .collect();
-        let target = EmptyFolder::at(&self.folder)?;
+        let target = EmptyFolder::require(&self.folder)?;
         let mut file_count = 0_usize;
         for (name, file) in uncompressed_files() {
             if let Err(failure) = write(&self.folder, &name, &exported(&name, &file, &nodes)) {

@@ -236,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn is_settled_excuses_an_upgrade_unless_a_freeze_forbids_it() {
+    fn runs_our_version_excuses_an_upgrade_unless_a_freeze_forbids_it() {
         let check = |versions: [&str; 3], allowed: &[&str]| {
             let node = |version: &str| proto::v1::NodeStatus {
                 version: version.to_owned(),

@@ -9,7 +9,7 @@ use clap::Args;
 use client_core::disk::folder_of;
 use release::{
     Audit as AuditResult, Equivalents, Fraction, PlacedFinding, Places, ReleaseError, Series,
-    Snapshot, Subject, numbered,
+    Snapshot, Subject, snapshot_files,
 };
 use serde_json::{Value, json};
 
@@ -92,7 +92,7 @@ impl Audit {
         let folder = folder_of(&self.release);
         let parent = || folder.join("..");
         let places = Places::read(&self.roster.clone().unwrap_or_else(parent), rules)?;
-        let mut earlier = numbered(folder).unwrap_or_default();
+        let mut earlier = snapshot_files(folder).unwrap_or_default();
         earlier.retain(|file| file.file_name() < self.release.file_name());
         let earlier = earlier.iter().filter_map(|file| {
             let read = Snapshot::read(file, &places, rules);

@@ -127,7 +127,7 @@ pub(crate) struct ListOptions {
 
 impl ImportPrecincts {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let folder = files::EmptyFolder::at(&self.out)?;
+        let folder = files::EmptyFolder::require(&self.out)?;
         let defaults = if self.options.yes {
             Defaults::Released
         } else {

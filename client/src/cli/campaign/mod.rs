@@ -13,7 +13,7 @@ use comparison::{
     PublishedSheets, template, template_of,
 };
 use lists::import::Choice;
-use lists::table::checked_list;
+use lists::table::check_table;
 use proto::v1;
 use receipt::Election;
 use receipt::leaf::StatedReason;
@@ -102,7 +102,7 @@ impl Compare {
         let (published, tree_size) = fetch(connections, &session.election).await?;
         let headings = Headings::preferring(&published.rules, contest.and_then(contest_id));
         let table = headings.open(&self.file, self.sheet.as_deref(), &self.columns);
-        let table = checked_list(table, &self.file, "figures", warn)?;
+        let table = check_table(table, &self.file, "figures", warn)?;
         let choices = Choices {
             places: self.columns.clone(),
             figures: self.figures.clone(),

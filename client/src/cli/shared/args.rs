@@ -59,7 +59,7 @@ impl Network {
             return Err(Failure::new(Exit::Usage, "no nodes were given")
                 .advise("give --nodes host:port,host:port or set TALLY_NODES"));
         }
-        self.ca.as_deref().or_else(|| system_authorities().map(Path::new)).ok_or_else(|| {
+        self.ca.as_deref().or_else(|| system_ca_file().map(Path::new)).ok_or_else(|| {
             Failure::new(Exit::Usage, "no certificate to verify the nodes")
                 .advise("give --ca FILE or set TALLY_CA; the party has this file as ca.crt, and it is no secret")
         })
@@ -67,7 +67,7 @@ impl Network {
 }
 
 /// The file with the public authorities that this system trusts, if it has one.
-pub(crate) fn system_authorities() -> Option<&'static str> {
+pub(crate) fn system_ca_file() -> Option<&'static str> {
     // Debian and Ubuntu, Fedora, macOS.
     let files = [
         "/etc/ssl/certs/ca-certificates.crt",

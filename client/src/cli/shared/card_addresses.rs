@@ -63,9 +63,9 @@ impl CardAddresses {
         &self,
         path: &str,
         link: impl Fn(&str) -> String,
-    ) -> Option<pdf::SecondCode> {
+    ) -> Option<pdf::SecondQr> {
         let second = self.second.as_ref()?;
-        Some(pdf::SecondCode {
+        Some(pdf::SecondQr {
             scan: link(second),
             advice: vec![
                 "If the page has not opened after 10 seconds, scan this code, or go to the address below.".to_owned(),

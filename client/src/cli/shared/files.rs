@@ -80,7 +80,7 @@ pub(crate) struct EmptyFolder<'p> {
 
 impl<'p> EmptyFolder<'p> {
     /// Refuses a folder that contains files.
-    pub(crate) fn at(path: &'p Path) -> Outcome<EmptyFolder<'p>> {
+    pub(crate) fn require(path: &'p Path) -> Outcome<EmptyFolder<'p>> {
         let existed = path.exists();
         if existed && !Self::contents(path).is_ok_and(|files| files.is_empty()) {
             let what = format!("`{}` is not empty", path.display());

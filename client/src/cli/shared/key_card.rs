@@ -130,9 +130,9 @@ fn ask_chunks(echo: bool) -> Outcome<String> {
             None => "group 1".to_owned(),
         };
         let validate = move |input: &String| match form {
-            Some(form) => form.check_group(number, input),
+            Some(form) => form.check_chunk(number, input),
             None if is_scanned(input) => Ok(()),
-            None => CardForm::from_first_group(input).map(drop),
+            None => CardForm::from_first_chunk(input).map(drop),
         };
         let input = if echo {
             dialoguer::Input::new()
@@ -148,7 +148,7 @@ fn ask_chunks(echo: bool) -> Outcome<String> {
         if is_scanned(&input) {
             return Ok(input);
         }
-        form = form.or_else(|| CardForm::from_first_group(&input).ok());
+        form = form.or_else(|| CardForm::from_first_chunk(&input).ok());
         chunks.push(input);
     }
     Ok(chunks.join(" "))

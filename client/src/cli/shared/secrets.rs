@@ -52,7 +52,7 @@ impl Passphrases {
     }
 
     /// Whether a person must type them, because no file has one.
-    pub(crate) fn are_typed(&self) -> bool {
+    pub(crate) fn needs_prompt(&self) -> bool {
         self.files.is_empty() && keyfile::credential_file().is_none()
     }
 

@@ -19,7 +19,7 @@ impl SessionKey {
     /// Reads a key file, and opens it unless that needs a person.
     pub(crate) fn read(output: Output, passphrases: &Passphrases, path: &Path) -> Outcome<Self> {
         let file = secrets::load(path)?;
-        if !(file.is_sealed() && passphrases.are_typed() && output.can_ask()) {
+        if !(file.is_sealed() && passphrases.needs_prompt() && output.can_ask()) {
             return passphrases.signer(output, path).map(Self::from);
         }
         Ok(Self {

@@ -13,7 +13,7 @@ use super::contest_counties::{county_key, locates_contests, split_by_county};
 use super::contest_ids::key;
 use super::contest_row::ContestRow;
 use super::delegates::DelegateSettings;
-use super::doubts::{ParsedRow, column_warnings, unused_numbers};
+use super::doubts::{ParsedRow, column_warnings, seats_warning};
 use super::winning::{Winning, other_method};
 
 const CODE_HEADINGS: &str = "contest id, contest code, contest number, contest no, race id, office id, office code, id, code, \
@@ -94,7 +94,7 @@ impl ContestColumns {
             find_column(table, OFFICE_HEADINGS).or_else(|| find_column(table, NAME_HEADINGS));
         table.rows().try_fold(Winning::default(), |all, row| {
             let cell = |index: Option<usize>| index.map_or("", |index| row.cell(index));
-            all.and(Winning::of_cells(indexes.map(cell))?)?
+            all.and(Winning::from_cells(indexes.map(cell))?)?
                 .and(Winning::of_name(cell(office)))
         })
     }
@@ -175,11 +175,11 @@ impl ContestColumns {
             DelegateSettings::default(),
         );
         for row in &rows {
-            winning = winning.and(Winning::of_cells(
+            winning = winning.and(Winning::from_cells(
                 row.winning.each_ref().map(String::as_str),
             )?)?;
             winning = winning.and(Winning::of_name(&row.name))?;
-            delegates = delegates.and(DelegateSettings::of_cells(
+            delegates = delegates.and(DelegateSettings::from_cells(
                 row.delegates.each_ref().map(String::as_str),
             )?)?;
         }
@@ -191,7 +191,7 @@ impl ContestColumns {
             .map(|row| row.name.as_str())
             .find(|it| !it.is_empty());
         let mut doubts = Vec::from_iter(office.and_then(other_method));
-        doubts.extend(unused_numbers(office.map(|it| (it, winning)).into_iter()));
+        doubts.extend(seats_warning(office.map(|it| (it, winning)).into_iter()));
         doubts.extend(
             self.unused_column_warnings(table, &rows, |_| {
                 (office.unwrap_or("the contest"), winning)
@@ -208,7 +208,7 @@ impl ContestColumns {
             .clone()
             .filter_map(|it| other_method(&it.name))
             .collect();
-        doubts.extend(unused_numbers(
+        doubts.extend(seats_warning(
             races.map(|it| (it.name.as_str(), it.winning)),
         ));
         doubts.extend(self.unused_column_warnings(table, &rows, |row| {

@@ -134,10 +134,10 @@ fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), Strin
         let candidates = candidates.into_iter().map(|name| (row.line, name));
         contest.candidates.extend(candidates);
         contest.counties.insert(county_key(&row.county));
-        let stated = Winning::of_cells(row.winning.each_ref().map(String::as_str))?;
+        let stated = Winning::from_cells(row.winning.each_ref().map(String::as_str))?;
         let in_contest = |what| format!("in `{}`, {what}", contest.name);
         contest.winning = contest.winning.and(stated).map_err(in_contest)?;
-        let stated = DelegateSettings::of_cells(row.delegates.each_ref().map(String::as_str))?;
+        let stated = DelegateSettings::from_cells(row.delegates.each_ref().map(String::as_str))?;
         contest.delegates = contest.delegates.clone().and(stated).map_err(in_contest)?;
         if !row.blank.is_empty() {
             let stated = parse_yes_no(&row.blank).filter(|it| contest.has_blank != Some(!it));

@@ -20,7 +20,7 @@ pub struct DelegateSettings {
 
 impl DelegateSettings {
     /// Reads the cells of one row, which may be empty.
-    pub fn of_cells(cells: [&str; 4]) -> Result<Self, String> {
+    pub fn from_cells(cells: [&str; 4]) -> Result<Self, String> {
         let [parts, threshold, takes_all, rounding] =
             cells.map(|it| Some(it).filter(|it| !it.is_empty()));
         Ok(Self {

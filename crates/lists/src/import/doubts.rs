@@ -26,7 +26,7 @@ const NON_NAME_WORDS: &str = "no none not nobody any all other others of the and
 const MAX_LISTED: usize = 12;
 
 /// A warning if names have a number of seats or marks that their contests do not have.
-pub fn unused_numbers<'n>(contests: impl Iterator<Item = (&'n str, Winning)>) -> Option<String> {
+pub fn seats_warning<'n>(contests: impl Iterator<Item = (&'n str, Winning)>) -> Option<String> {
     let names = contests.filter(|(name, winning)| has_unused_number(name, *winning));
     Some(format!(
         "the number in {} is not read as seats; if several people are elected, write how many into a column `seats`, or \

@@ -61,7 +61,7 @@ pub use contest_columns::ContestColumns;
 pub use contest_marks::ContestMarks;
 pub use contests::contests;
 pub use delegates::DelegateSettings;
-pub use doubts::{doubtful_line_warnings, unused_numbers};
+pub use doubts::{doubtful_line_warnings, seats_warning};
 pub use ids::unusable_code;
 pub use joined_rows::JoinRows;
 pub use list::{HeadingUse, List, NamedLine, Reading, list, read_precincts};

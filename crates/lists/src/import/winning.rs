@@ -61,7 +61,7 @@ impl Threshold {
 
 impl Winning {
     /// Reads the cells of one row, which may be empty.
-    pub(super) fn of_cells([seats, marks, needs]: [&str; 3]) -> Result<Self, String> {
+    pub(super) fn from_cells([seats, marks, needs]: [&str; 3]) -> Result<Self, String> {
         if let Some(refusal) = [seats, marks, needs].into_iter().find_map(other_method) {
             return Err(refusal);
         }
@@ -288,7 +288,7 @@ mod tests {
             ("more than ⅔", "more-than 2/3 of votes"),
             ("0.6", "at-least 60/100 of votes"),
         ] {
-            let read = Winning::of_cells(["1.0", "", cell]).unwrap();
+            let read = Winning::from_cells(["1.0", "", cell]).unwrap();
             assert_eq!(lines(read), format!("needs {expected};"), "{cell}");
         }
         for cell in [
@@ -300,13 +300,13 @@ mod tests {
             "3-Feb",
             "60",
         ] {
-            assert!(Winning::of_cells(["", "", cell]).is_err(), "{cell}");
+            assert!(Winning::from_cells(["", "", cell]).is_err(), "{cell}");
         }
     }
 
     #[test]
     fn contradictions_are_refused() {
-        let cells = |seats, marks| Winning::of_cells([seats, marks, ""]).unwrap();
+        let cells = |seats, marks| Winning::from_cells([seats, marks, ""]).unwrap();
         assert!(
             cells("", "3")
                 .and(Winning::of_name("Board (vote for 2)"))

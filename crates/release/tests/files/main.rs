@@ -13,7 +13,7 @@ use std::fs;
 use std::path::Path;
 
 use caucus::{Alignments, Rules, UnitId};
-use release::{Places, ReleaseError, Series, Sheets, Snapshot, Wrong, numbered};
+use release::{Places, ReleaseError, Series, Sheets, Snapshot, Wrong, snapshot_files};
 use tempfile::TempDir;
 
 const RULES: &str = "\
@@ -144,7 +144,10 @@ fn all_snapshots_are_read_in_order_with_what_each_adds() {
         .collect();
     assert_eq!(added, [("01_first", 1), ("02_second", 4)]);
     assert_eq!(series.changed().count(), 0);
-    assert_eq!(numbered(&dir.path().join("snapshots")).unwrap().len(), 2);
+    assert_eq!(
+        snapshot_files(&dir.path().join("snapshots")).unwrap().len(),
+        2
+    );
 }
 
 #[test]
@@ -328,7 +331,7 @@ fn read_names_a_missing_file() {
     let dir = tempfile::tempdir().unwrap();
     let error = read(dir.path()).unwrap_err().to_string();
     assert!(error.contains("counties.csv"), "{error}");
-    let error = numbered(dir.path()).unwrap_err().to_string();
+    let error = snapshot_files(dir.path()).unwrap_err().to_string();
     assert!(error.contains("contains no snapshots"), "{error}");
     let rules = rules();
     let whole = folder("counties.csv", "Adair", "Adair");

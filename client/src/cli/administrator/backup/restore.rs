@@ -47,7 +47,7 @@ struct RestoredBackup {
 impl RestoreBackup {
     pub(super) fn run(self, output: Output) -> Outcome {
         self.trust.warn_if_short(output);
-        let target = files::EmptyFolder::at(&self.out)?;
+        let target = files::EmptyFolder::require(&self.out)?;
         let restored = self.restore(output);
         if restored.is_err() {
             // Files that were not verified must not stay in the folder.

@@ -96,7 +96,7 @@ impl Manifest {
             "cannot write a version that continues this log",
         )?;
         plan::warn_of_log_keys(&recovering.manifest);
-        files::EmptyFolder::at(&self.out)?;
+        files::EmptyFolder::require(&self.out)?;
         files::make_folder(&self.out)?;
         let text = recovering.manifest.text();
         files::write_new(&self.out.join("manifest.txt"), text.as_bytes())?;

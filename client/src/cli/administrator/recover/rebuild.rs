@@ -43,7 +43,7 @@ const MAX_GAPS: usize = 1_000;
 
 impl Rebuild {
     pub(super) fn run(self, output: Output) -> Outcome {
-        files::EmptyFolder::at(&self.out)?;
+        files::EmptyFolder::require(&self.out)?;
         let opened = trust::open_folder(&self.trust)?;
         let first_leaf = super::read_copy(None, &opened)?;
         let receipts = read_receipts(&self.receipts, &opened.election, output)?;

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use caucus::{Basis, Finding, Results, Severity, Standing, UnitId, findings};
 use client_core::disk::folder_of;
-use release::{Equivalents, NightCount, State, has_votes, is_counted};
+use release::{Equivalents, NightCount, State, has_vote_files, is_vote_file};
 use serde_json::{Value, json};
 
 use super::super::results::contest_totals;
@@ -15,7 +15,7 @@ use crate::cli::shared::{
 /// Whether a file is one state of a simple count.
 pub(super) fn is_state(file: &Path) -> bool {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
-    name.starts_with("votes-") && is_counted(folder_of(file)) || has_votes(file)
+    name.starts_with("votes-") && has_vote_files(folder_of(file)) || is_vote_file(file)
 }
 
 /// Checks every sheet of a state against the sums of its form.

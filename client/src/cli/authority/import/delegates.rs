@@ -151,7 +151,7 @@ pub(super) fn ask(rules: &Rules, roster: &Roster, output: Output) -> Outcome<Del
                     .skip(index)
                     .take(1)
                     .for_each(|it| *it = input);
-                DelegateSettings::of_cells(cells)
+                DelegateSettings::from_cells(cells)
             };
             let input = Input::<String>::new()
                 .with_prompt(prompt)
@@ -183,7 +183,7 @@ pub(super) fn ask(rules: &Rules, roster: &Roster, output: Output) -> Outcome<Del
     }
 }
 
-/// In the order of [`DelegateSettings::of_cells`].
+/// In the order of [`DelegateSettings::from_cells`].
 const PROMPTS: [&str; 4] = [
     "How many national delegates does this vote award? (40, or parts: 25 at large, 3 in each district)",
     "The share of the votes that a candidate needs for any delegate (15%, more than 10%, none)",

@@ -2,7 +2,7 @@
 
 use clap::Args;
 use dialoguer::Input;
-use lists::import::{Threshold, Winning, other_method, unused_numbers};
+use lists::import::{Threshold, Winning, other_method, seats_warning};
 
 use super::questions::STOPPED;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, warn};
@@ -40,7 +40,7 @@ impl WinningOptions {
             .and(from_title)
             .and_then(|it| it.and(from_file));
         if let Ok(merged) = merged {
-            unused_numbers(title.map(|it| (it, merged)).into_iter())
+            seats_warning(title.map(|it| (it, merged)).into_iter())
                 .inspect(|warning| warn(warning));
         }
         merged.map_err(|why| {

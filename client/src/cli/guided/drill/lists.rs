@@ -8,7 +8,7 @@ use comparison::{Headings, PLACE_KINDS};
 use drill::Player;
 use drill_client::tables;
 use lists::import::{ColumnKind, Columns};
-use lists::table::{checked_list, read_list};
+use lists::table::{check_table, read_list};
 use spreadsheet::Table;
 
 use crate::cli::shared::{Advise, Exit, Failure, Outcome, files, warn};
@@ -49,7 +49,7 @@ pub(super) fn read_sheets(
             .advise("fill in the table that `tally compare new.csv --template` writes")
     };
     let headings = Headings::of(rules);
-    let table = checked_list(headings.open(file, None, &[]), file, "figures", warn)?;
+    let table = check_table(headings.open(file, None, &[]), file, "figures", warn)?;
     let (sheets, problems) =
         tables::true_sheets(&table, &headings, rules, roster).map_err(unusable)?;
     for problem in truncate_list(problems) {

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::Args;
 use client_core::random::{Random as _, SystemRandom};
 use drill::{Amounts, Channel, Plan, Planner, Player, UnitPlan};
-use drill_client::{CALLERS, Drill, Handouts, LEADER, PlanFormat, SavedPlan, can_photograph};
+use drill_client::{CALLERS_PDF, Drill, Handouts, LEADER, PlanFormat, SavedPlan, can_photograph};
 use receipt::{Election, Fingerprint};
 use serde_json::json;
 
@@ -76,7 +76,7 @@ impl PlanDrill {
     pub(super) fn run(self, output: Output) -> Outcome {
         log::expect_rehearsal(&self.remote.trust)?;
         let target =
-            files::EmptyFolder::at(&self.out).advise("give a new folder with --out DIR")?;
+            files::EmptyFolder::require(&self.out).advise("give a new folder with --out DIR")?;
         let players = match &self.players {
             Some(file) => lists::read_players(file)?,
             // Numbers with 555-01 are reserved for fiction.
@@ -107,7 +107,7 @@ impl PlanDrill {
         } else {
             Some(0)
         };
-        let amounts = Amounts::or_usual(sheets.len(), self.faults, self.calls, photographs);
+        let amounts = Amounts::with_defaults(sheets.len(), self.faults, self.calls, photographs);
         let planner = Planner {
             rules,
             seed,
@@ -200,7 +200,7 @@ fn show(output: Output, drill: &Drill) -> Outcome {
         let callers = if players > 0 {
             format!(
                 "Players  print {}: the figures of {}\n",
-                drill.quoted(CALLERS),
+                drill.quoted(CALLERS_PDF),
                 counted(players, "chair")
             )
         } else {

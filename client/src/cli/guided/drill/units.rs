@@ -7,7 +7,7 @@ use clap::Args;
 use drill::Random;
 use drill::sheets::{first_error, generate};
 use drill_client::words::first_few;
-use drill_client::{PLAYED, TelephoneCodes, playable_units};
+use drill_client::{PLAYED_FILE, TelephoneCodes, playable_units};
 
 use super::lists;
 use super::log::{UNREADABLE, VerifiedLog};
@@ -62,7 +62,7 @@ impl UnitOptions {
         units.sort_by(|one, other| one.id.cmp(&other.id));
         if units.is_empty() {
             return Err(Failure::new(Exit::Usage, "no precinct is left for a drill")
-                .why(format!("a drill plays only precincts that have no report, and that `{PLAYED}` beside the keys does not list"))
+                .why(format!("a drill plays only precincts that have no report, and that `{PLAYED_FILE}` beside the keys does not list"))
                 .advise("choose other precincts, or begin a new rehearsal; on a laptop, run `tally rehearse` with --reset"));
         }
         let Some(mut true_sheets) = true_sheets else {

@@ -25,7 +25,7 @@ const STAGING: &str = ".unfinished";
 impl Rehearse {
     pub(super) fn create(&self, output: Output, folder: &Folder) -> Outcome<()> {
         folder.remove(STAGING)?;
-        let target = files::EmptyFolder::at(folder.root())
+        let target = files::EmptyFolder::require(folder.root())
             .map_err(|failure| failure.advise("give a new folder with --out DIR"))?;
         let ports = self.base_port.map_or_else(Ports::first_free, Ports::from);
         ports.expect_free()?;

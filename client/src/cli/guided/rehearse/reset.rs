@@ -1,7 +1,7 @@
 //! Empties the log of a rehearsal, and keeps every printed card valid.
 
 use client_core::disk::files_ending;
-use drill_client::PLAYED;
+use drill_client::PLAYED_FILE;
 
 use super::drill::DRILL_FOLDER;
 use super::rehearsal::{Rehearsal, START_STEP};
@@ -37,7 +37,7 @@ pub(super) fn empty_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()
         folder.remove(&format!("nodes/{}/data", node.id))?;
     }
     folder.remove(DRILL_FOLDER)?;
-    folder.remove(&format!("chairs/{PLAYED}"))?;
+    folder.remove(&format!("chairs/{PLAYED_FILE}"))?;
     folder.remove(staff::OUTBOX)
 }
 

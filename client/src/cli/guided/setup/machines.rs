@@ -204,7 +204,7 @@ impl SetupRun<'_> {
                     let certificate = self.folder.read("ca/ca.crt")?;
                     return Ok((input, Authority::open(Pair { certificate, key })?));
                 }
-                Err(_) if source.are_typed() && tries < MAX_TRIES => {
+                Err(_) if source.needs_prompt() && tries < MAX_TRIES => {
                     warn("wrong passphrase; type it again");
                 }
                 Err(failure) => return Err(failure),

@@ -25,7 +25,8 @@ impl Setup {
             .then(|| folder.read_toml(ANSWERS))
             .transpose()?;
         if previous.is_none() {
-            files::EmptyFolder::at(folder.root()).advise("give a new folder with --out DIR")?;
+            files::EmptyFolder::require(folder.root())
+                .advise("give a new folder with --out DIR")?;
         }
         let imported = self.read_source(output, folder)?;
         if previous.is_none() {

@@ -131,7 +131,7 @@ fn key_card(
         ],
         scan: Some(key.to_secret_text()),
         second: None,
-        groups: keyfile::card_groups(&key.seed(), election.genesis().as_bytes()),
+        groups: keyfile::card_chunks(&key.seed(), election.genesis().as_bytes()),
         advice: advice.map(str::to_owned).to_vec(),
     }
 }

@@ -30,7 +30,7 @@ use super::questions::ask_or_parse;
 use crate::cli::administrator::log_memory::LogMemory;
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::on_network;
-use crate::cli::shared::args::system_authorities;
+use crate::cli::shared::args::system_ca_file;
 use crate::cli::shared::{Exit, Failure, Outcome, files, warn};
 
 /// The private authority and the system's, so that programs reach a node before and after it has a public certificate.
@@ -100,7 +100,7 @@ impl SetupRun<'_> {
     ) -> Outcome<NextStep> {
         self.folder
             .run_once("pack", "", || self.pack_machines(Fingerprint::of(*genesis)))?;
-        let system_cas = system_authorities().ok_or_else(|| {
+        let system_cas = system_ca_file().ok_or_else(|| {
             Failure::new(Exit::Failed, "this computer knows no public authorities")
                 .advise("install the package `ca-certificates`")
         })?;
