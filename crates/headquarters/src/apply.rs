@@ -31,7 +31,7 @@ fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(Answer, Ch
     let refused = |refusal| (Answer::Refused(refusal), Changes::default());
     let (answer, changes) = Failure::split_refusal(outcome)?.unwrap_or_else(refused);
     let mut rows = Rows::new(tables, now);
-    rows.count_change(changes)?;
+    rows.add_and_count_changes(changes)?;
     Ok((answer, rows.into_changes()))
 }
 

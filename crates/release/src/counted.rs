@@ -171,7 +171,7 @@ impl PlaceNames {
             for (candidate, (row, count)) in &listed.votes {
                 let group = row.parse(
                     "candidate",
-                    |_| GroupId::parse(&self.to_id(candidate)),
+                    |_| GroupId::parse(&self.make_id(candidate)),
                     Wrong::NotAName,
                 )?;
                 self.groups
@@ -198,7 +198,7 @@ impl PlaceNames {
         let row = listed.row;
         let county = row.parse(
             "county",
-            |_| CountyId::parse(&self.to_id(&listed.county)),
+            |_| CountyId::parse(&self.make_id(&listed.county)),
             Wrong::NotAName,
         )?;
         let id = match listed.id() {
@@ -208,7 +208,7 @@ impl PlaceNames {
         };
         let unit = row.parse(
             "precinct_id",
-            |_| UnitId::parse(&self.to_id(&id)),
+            |_| UnitId::parse(&self.make_id(&id)),
             Wrong::NotAnId,
         )?;
         self.counties
@@ -221,7 +221,7 @@ impl PlaceNames {
     }
 
     /// The text itself if it can be an id. Otherwise its beginning, with a number that keeps it apart from others.
-    fn to_id(&mut self, text: &str) -> String {
+    fn make_id(&mut self, text: &str) -> String {
         if text.is_empty() || UnitId::parse(text).is_ok() {
             return text.to_owned();
         }

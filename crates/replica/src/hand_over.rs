@@ -36,7 +36,7 @@ impl<S: State> Replica<S> {
             });
         }
         let slow_message = || {
-            let milliseconds = links.flush(target).as_millis();
+            let milliseconds = links.flush_time(target).as_millis();
             format!(
                 "its disk takes {milliseconds} ms for a flush, so an election would stop receipts for seconds"
             )
@@ -111,7 +111,7 @@ impl<S: State> Replica<S> {
     }
 
     fn has_fast_disk(&self, links: &LinkMap, node: u64) -> bool {
-        links.flush(node) < self.inner.config.election_min
+        links.flush_time(node) < self.inner.config.election_min
     }
 }
 

@@ -24,7 +24,7 @@ use receipt::leaf::{Answered, CertifiedTotals, Decision, Enrol, Gate, Role, Scop
 use super::early;
 use crate::{Core, ReadError, ReadFor};
 use previewed::PreviewDetails;
-use warnings::Warnings;
+use warnings::WarningList;
 
 /// The largest number of units that are listed.
 const MAX_UNITS: usize = 20;
@@ -110,7 +110,7 @@ fn compute<T: Tables>(
         effect.undoes = undone.map_or(0, |(_, time)| time.get());
         details = preview(tables, &leaf, &extra_scopes, &mut effect)?;
     }
-    let warnings = Warnings {
+    let warnings = WarningList {
         tables,
         node,
         leaf: &leaf,

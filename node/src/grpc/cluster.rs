@@ -20,7 +20,7 @@ use crate::cosigning::order;
 use crate::cosigning::receipts::versions;
 use crate::front::Caller;
 use crate::grpc::status;
-use crate::orders::authority::{self, SignedOrder};
+use crate::orders::authorization::{self, SignedOrder};
 use crate::orders::members::{self, cluster_status, order_refusal};
 use crate::orders::rules::{self, ManifestMembers};
 use crate::orders::{OrderError, OrderRefusal, freeze};
@@ -32,7 +32,7 @@ impl Service {
             freeze::execute(&self.core, bytes).await?;
             return Ok(Obeyed::default());
         }
-        let verified = authority::verify(&self.core, bytes).await;
+        let verified = authorization::verify(&self.core, bytes).await;
         let _guard = self.core.orders.execution_lock.lock().await;
         let signed_order = verified?;
         let SignedOrder { order, note, .. } = &signed_order;
@@ -71,7 +71,7 @@ impl Cluster for Service {
         let bundle = bundle.ok_or_else(|| status::invalid("the bundle is missing"))?;
         let verified = bundles::run_throttled(&self.core, move |core| {
             let (bundle, election) = recovery::open_bundle(core, bundle)?;
-            let result = authority::verify_join(core, &order, &election);
+            let result = authorization::verify_join(core, &order, &election);
             Ok::<_, Status>((bundle, election, result))
         });
         let (bundle, election, result) = verified.await?;

@@ -23,7 +23,7 @@ use crate::front::CallError;
 use crate::front::policy::ARRIVAL_TIMEOUT;
 use crate::grpc::status;
 use crate::identity::whoami;
-use crate::orders::{OrderError, OrderRefusal, authority};
+use crate::orders::{OrderError, OrderRefusal, authorization};
 use crate::submission;
 use crate::{Core, ReadFor};
 
@@ -73,7 +73,7 @@ impl Service {
                 index = index.saturating_add(1);
             }
         }
-        authority::verify_succession(&self.core, &order_copy, &succession.manifest).await?;
+        authorization::verify_succession(&self.core, &order_copy, &succession.manifest).await?;
         let outcome = succession.finish(&self.core, support).await?;
         Ok(encode_outcome(&self.core, &outcome))
     }
@@ -214,7 +214,7 @@ fn check_order(
     manifest: &Manifest,
     members: &InitialMembers,
 ) -> Result<(), OrderRefusal> {
-    authority::verify_founding(core, order, manifest, members.hash())
+    authorization::verify_founding(core, order, manifest, members.hash())
 }
 
 fn refused(why: impl Into<Refusal>) -> InitResponse {

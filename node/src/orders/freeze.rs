@@ -5,7 +5,7 @@ use std::sync::Arc;
 use ledger::{Fault, Tables, View};
 use tonic::Status;
 
-use super::authority::{MAX_AGE_SECONDS, check_election, malformed, no_authority};
+use super::authorization::{MAX_AGE_SECONDS, check_election, malformed, no_authority};
 use super::{OrderError, OrderRefusal};
 use crate::Core;
 use crate::orders::administrators;

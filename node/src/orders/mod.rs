@@ -1,16 +1,16 @@
 //! Administrators' orders: whether an order is accepted, and which changes the manifest allows.
 //!
 //! ```text
-//!   note ─► read ─► authority.rs   election, time, key of an active administrator, not used before
-//!               └─► members.rs     the change, which the leader can also decide itself (`cluster::voters`)
-//!                   └─► rules.rs   voters follow the manifest's node lines; a node that left stays away
+//!   note ─► read ─► authorization.rs   election, time, key of an active administrator, not used before
+//!               └─► members.rs         the change, which the leader can also decide itself (`cluster::voters`)
+//!                   └─► rules.rs       voters follow the manifest's node lines; a node that left stays away
 //! ```
 //! A freeze of the build is saved and passed on to the other nodes (`freeze.rs`). Cosigning resumes after a comparison
 //! with the other nodes (`cosigning::order`). `grpc::cluster` carries out all other orders. The log records only the
 //! change itself.
 
 pub(crate) mod administrators;
-pub(crate) mod authority;
+pub(crate) mod authorization;
 pub(crate) mod build_freeze;
 pub(crate) mod freeze;
 pub(crate) mod members;

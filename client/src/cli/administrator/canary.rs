@@ -144,10 +144,9 @@ impl Canary {
         let folder = folder.unwrap_or_else(|| PathBuf::from("."));
         LogMemory::new(folder, network.connect()?, self.fingerprint()?).report_to(observer);
         if !sites.is_empty() {
-            let (ca_pem, comparisons) =
-                (files::read(network.authority()?)?, observer.comparisons());
+            let (ca_pem, comparisons) = (files::read(network.ca_file()?)?, observer.comparisons());
             let on_result = move |comparison| {
-                comparisons.send_modify(|comparisons| comparisons.scripts = Some(comparison))
+                comparisons.send_modify(|comparisons| comparisons.scripts = Some(comparison));
             };
             tokio::spawn(scripts::watch(sites, ca_pem, network.connect()?, on_result));
         }

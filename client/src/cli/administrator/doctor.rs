@@ -104,7 +104,7 @@ impl Doctor {
         let connections = self.network.connect()?;
         let view = View::tested(&connections).await;
         let mut checkup = Checkup::run(&connections, &view, &self.pages).await;
-        let ca_pem = files::read(self.network.authority()?)?;
+        let ca_pem = files::read(self.network.ca_file()?)?;
         let scripts = scripts::check(&self.pages, &ca_pem, &view).await;
         checkup.checks.extend(scripts);
         if let Some(site) = &self.readers {

@@ -88,7 +88,7 @@ impl LogMemory {
     pub(crate) fn report_to(self, observer: &Observer) {
         let comparisons = observer.comparisons();
         tokio::spawn(self.watch(move |comparison| {
-            comparisons.send_modify(|comparisons| comparisons.log = Some(comparison))
+            comparisons.send_modify(|comparisons| comparisons.log = Some(comparison));
         }));
     }
 

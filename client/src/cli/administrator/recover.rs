@@ -30,7 +30,7 @@ use receipt::{BundledManifest, Election, Fingerprint};
 use serde_json::json;
 
 use self::refill::Refilled;
-use super::administrator::Administrator;
+use super::admin_key::Administrator;
 use crate::cli::auditor::log::{self, root_of};
 use crate::cli::on_network;
 use crate::cli::shared::args::{Remote, Trust};

@@ -107,7 +107,7 @@ async fn differences(
                 differences.extend(machines.into_iter().filter_map(|(machine, files)| {
                     let server = format!("{name} on {}", machine.ip());
                     Some((server, compare(&expected, files)?))
-                }))
+                }));
             }
             Err(cause) => differences.push((name, Difference::Unknown(cause))),
         }

@@ -53,7 +53,7 @@ impl WatchFlags {
     /// Prepares to watch, and serves the page if --listen asks for it.
     pub(super) async fn observer(&self, output: Output, network: &Network) -> Outcome<Observer> {
         let observer = Observer::new(Targets {
-            ca_pem: files::read(network.authority()?)?,
+            ca_pem: files::read(network.ca_file()?)?,
             nodes: network.nodes.clone(),
             addresses: [self.pages.clone(), self.second_pages.clone()],
             readers: self.readers.clone(),

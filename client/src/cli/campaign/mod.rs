@@ -142,7 +142,7 @@ impl Compare {
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
         }
         if !self.template {
-            network.authority()?;
+            network.ca_file()?;
         }
         let options = SendOptions {
             dry_run: self.dry_run,

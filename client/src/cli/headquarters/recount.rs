@@ -75,7 +75,7 @@ impl Act for Recanvass {
             Some(entry) => read_entry(session, entry).await?,
             None => read_sheet(session, &self.sheet.unwrap_or_default()).await?,
         };
-        let recount = self.flags.to_recount(session, unit, worksheet).await?;
+        let recount = self.flags.into_recount(session, unit, worksheet).await?;
         Ok(Leaf::Recanvass(Box::new(recount)))
     }
 }
@@ -83,7 +83,7 @@ impl Act for Recanvass {
 impl Act for Recount {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let (unit, worksheet) = read_sheet(session, &self.sheet).await?;
-        let recount = self.flags.to_recount(session, unit, worksheet).await?;
+        let recount = self.flags.into_recount(session, unit, worksheet).await?;
         Ok(Leaf::Recount(Box::new(recount)))
     }
 }
@@ -130,7 +130,7 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
 }
 
 impl RecountFlags {
-    async fn to_recount(
+    async fn into_recount(
         self,
         session: &SigningSession,
         unit: Unit,

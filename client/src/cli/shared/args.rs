@@ -41,7 +41,7 @@ pub(crate) struct Network {
 impl Network {
     /// Prepares connections to the nodes; it sends nothing yet.
     pub(crate) fn connect(&self) -> Outcome<Connections> {
-        let ca = files::read(self.authority()?)?;
+        let ca = files::read(self.ca_file()?)?;
         Connections::open(&self.nodes, &ca).or_fail(Exit::Usage, "cannot set up the connections")
     }
 
@@ -49,12 +49,12 @@ impl Network {
     pub(crate) fn desks(&self) -> Outcome<Desks> {
         // Fails with the same messages as other commands if a flag is missing.
         self.connect()?;
-        let ca = files::read(self.authority()?)?;
+        let ca = files::read(self.ca_file()?)?;
         Desks::open(&self.nodes, &ca).or_fail(Exit::Usage, "cannot set up the connections")
     }
 
     /// The file with the authority's certificate. Fails if no nodes were given.
-    pub(crate) fn authority(&self) -> Outcome<&Path> {
+    pub(crate) fn ca_file(&self) -> Outcome<&Path> {
         if self.nodes.is_empty() {
             return Err(Failure::new(Exit::Usage, "no nodes were given")
                 .advise("give --nodes host:port,host:port or set TALLY_NODES"));

@@ -246,7 +246,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     }
 
     /// Adds a command's changes, and counts it unless it has only kept a session alive.
-    pub(crate) fn count_change(&mut self, changes: Changes) -> Result<(), Fault> {
+    pub(crate) fn add_and_count_changes(&mut self, changes: Changes) -> Result<(), Fault> {
         let (change_count, sessions) = (self.get(CHANGES, "")?.unwrap_or(0), SESSIONS.full_key(""));
         let is_visible_change = changes
             .rows

@@ -100,7 +100,7 @@ impl LinkMap {
     }
 
     /// How long the disk of `node` has lately taken for a flush; zero if that is unknown.
-    pub(crate) fn flush(&self, node: u64) -> Duration {
+    pub(crate) fn flush_time(&self, node: u64) -> Duration {
         self.report(node).map_or(Duration::ZERO, |it| it.flush)
     }
 

@@ -48,7 +48,7 @@ impl Follower {
         let leader = first_request.vote.leader_id;
         let input = stream::iter([first_request]).chain(input);
         // A request may wait for the flush before its own.
-        let disk_time = self.links.map().flush(self.ordinal).min(SLOWEST_FLUSH) * 2;
+        let disk_time = self.links.map().flush_time(self.ordinal).min(SLOWEST_FLUSH) * 2;
         let progress = Arc::new(AppendProgress::new(self.max_wait + disk_time));
         let on_request = Arc::clone(&progress);
         let on_end = Arc::clone(&progress);

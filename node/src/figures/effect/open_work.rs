@@ -12,13 +12,13 @@ use proto::warning::Code;
 use receipt::Leaf;
 use receipt::leaf::Scope;
 
-use super::warnings::{Warnings, warning};
+use super::warnings::{WarningList, warning};
 use super::{certified_totals, count, scope_name};
 
 /// How many precincts a warning names.
 const MAX_NAMED: usize = 10;
 
-impl<T: Tables> Warnings<'_, T> {
+impl<T: Tables> WarningList<'_, T> {
     pub(super) fn check_open_work(&mut self) -> Result<(), Fault> {
         let (night, closes) = (self.before, matches!(self.leaf, Leaf::Close(_)));
         let certifies = certified_totals(self.leaf).is_some();

@@ -26,7 +26,7 @@ const PAIRED_ROLES: [Role; 5] = [
 const MAX_CLOCK_LEAD_SECONDS: u64 = 60;
 
 /// An act with its effect, and the warnings found so far.
-pub(super) struct Warnings<'w, T> {
+pub(super) struct WarningList<'w, T> {
     pub(super) tables: &'w T,
     pub(super) node: &'w NodeFacts<'w>,
     pub(super) leaf: &'w Leaf,
@@ -40,7 +40,7 @@ pub(super) struct Warnings<'w, T> {
     pub(super) warnings: Vec<Warning>,
 }
 
-impl<T: Tables> Warnings<'_, T> {
+impl<T: Tables> WarningList<'_, T> {
     /// The warnings, the gravest first. An act that cannot be signed has only the one that says why, and a recorded
     /// act only those about what stays.
     pub(super) fn list(mut self) -> Result<Vec<Warning>, Fault> {

@@ -18,7 +18,7 @@ use receipt::Fingerprint;
 use serde_json::json;
 
 use self::members::{NodeOrder, Order, OrderOptions};
-use super::administrator::Administrator;
+use super::admin_key::Administrator;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::trust::PinSource;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, Progress, trust};

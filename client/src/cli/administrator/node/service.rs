@@ -57,7 +57,7 @@ impl Service {
         let etc = EtcFolder::open(&self.root)?;
         let env_file = format!("{name}.env");
         etc.expect_free(&env_file)?;
-        let ca = self.remote.network.authority()?;
+        let ca = self.remote.network.ca_file()?;
         let fingerprint = trust::pin(&self.remote.trust)?.ok_or_else(|| {
             Failure::new(Exit::Usage, "no fingerprint was given")
                 .advise("give --fingerprint CODE, as it was published, or --bundle DIR")

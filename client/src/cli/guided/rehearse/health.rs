@@ -14,7 +14,7 @@ pub(super) async fn serve(rehearsal: &Rehearsal, proxy: &Proxy) -> Outcome<()> {
     let network = rehearsal.cluster().network()?;
     let CardAddresses { first, second } = proxy.addresses_on_cards();
     let observer = Observer::new(Targets {
-        ca_pem: files::read(network.authority()?)?,
+        ca_pem: files::read(network.ca_file()?)?,
         nodes: network.nodes.clone(),
         addresses: [first.parse().ok(), second.and_then(|it| it.parse().ok())],
         readers: first.parse().ok(),

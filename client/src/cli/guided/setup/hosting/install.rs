@@ -237,8 +237,8 @@ impl Installer<'_> {
 /// The names for a machine's certificate. There are none if the certificate is left unchanged.
 fn certificate_names<'s>(server: &'s Server, survey: &'s Survey) -> Vec<&'s str> {
     // A name that has no answer now may still be this machine's, so its certificate stays.
-    let is_known = server.is_new() || survey.pages.iter().all(|it| !it.ipv4.is_empty());
-    if !is_known || server.id.is_none() {
+    let can_decide_names = server.is_new() || survey.pages.iter().all(|it| !it.ipv4.is_empty());
+    if !can_decide_names || server.id.is_none() {
         return Vec::new();
     }
     let own_pages = survey
