@@ -202,13 +202,11 @@ fn reassess<T: Tables>(
             .raise(FindingCode::MissingGroup, head_index);
     }
     for (_, duplicate) in duplicates {
-        comparison
-            .reasons
-            .raise(FindingCode::DuplicateRow, head_index.max(*duplicate));
+        let later = head_index.max(*duplicate);
+        comparison.reasons.raise(FindingCode::DuplicateRow, later);
     }
-    if let Some(leaf) =
-        second_entry::last_theft_revocation(draft, second_entry::keys_of(&head.signers))?
-    {
+    let head_keys = second_entry::keys_of(&head.signers);
+    if let Some(leaf) = second_entry::last_theft_revocation(draft, head_keys)? {
         comparison.reasons.raise(FindingCode::KeyDoubted, leaf);
     }
     if let Some(leaf) = sheet.asked_by {
@@ -230,10 +228,8 @@ fn reassess<T: Tables>(
     let mut settlements = BTreeMap::new();
     for (code, leaf) in &sheet.settled {
         // A settlement signed with a stolen key does not count, and a reviewer must look at it.
-        match second_entry::last_theft_revocation(
-            draft,
-            &second_entry::signers_of_leaf(draft, *leaf)?,
-        )? {
+        let signers = second_entry::signers_of_leaf(draft, *leaf)?;
+        match second_entry::last_theft_revocation(draft, &signers)? {
             Some(revocation) => reasons.raise(FindingCode::KeyDoubted, revocation),
             None => {
                 settlements.insert(*code, *leaf);

@@ -95,7 +95,7 @@ fn add<T: Tables>(
             return Err(bad_amendment(format!("the rules have no pool `{pool}`")));
         }
         Kind::Precinct { .. } | Kind::Satellite { .. } => {
-            unit.check(rules).map_err(bad_amendment)?
+            unit.check(rules).map_err(bad_amendment)?;
         }
     }
 

@@ -59,11 +59,6 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
     let mut status = core.replica.watch();
     let mut late = LateRounds::new();
-    let max_open = if core.distance > 1 {
-        OVERLAPPING_ROUNDS
-    } else {
-        1
-    };
     let (mut collecting, mut open_sizes) = (JoinSet::new(), BTreeSet::new());
     // This is a fixed time, not a pause: any change of the status or the tree restarts the loop.
     let mut completion = Instant::now() + COMPLETION_INTERVAL;
@@ -74,7 +69,7 @@ pub(crate) async fn run(core: Arc<Core>) {
         let published = core.disk.checkpoints.newest_size();
         open_sizes.retain(|open| *open > published);
         let newest = open_sizes.last().copied().unwrap_or(published);
-        if leads && size > newest && open_sizes.len() < max_open {
+        if leads && size > newest && open_sizes.len() < max_open_rounds(&core) {
             if let Some(round) = Round::start(&core, size).await {
                 let core = Arc::clone(&core);
                 collecting.spawn(async move { (size, round.collect_quorum(&core).await) });
@@ -90,12 +85,7 @@ pub(crate) async fn run(core: Arc<Core>) {
             changed = applied.changed() => if changed.is_err() { return },
             changed = status.changed() => if changed.is_err() { return },
             Some(result) = collecting.join_next() => {
-                let (size, round) = match result.map_err(JoinError::try_into_panic) {
-                    Ok(result) => result,
-                    // The node ends if one of its tasks panics.
-                    Err(Ok(panic)) => std::panic::resume_unwind(panic),
-                    Err(Err(_cancelled)) => return,
-                };
+                let Some((size, round)) = propagate_panic(result) else { return };
                 let was_last = open_sizes.remove(&size) && open_sizes.is_empty();
                 match round {
                     Some(round) => late.wait_for_more(&core, round),
@@ -111,6 +101,22 @@ pub(crate) async fn run(core: Arc<Core>) {
                 late.complete_newest(&core).await;
             }
         }
+    }
+}
+
+const fn max_open_rounds(core: &Core) -> usize {
+    match core.distance {
+        1 => 1,
+        _ => OVERLAPPING_ROUNDS,
+    }
+}
+
+/// A task's result, or `None` if it was cancelled. Its panic continues here, where it ends the node.
+fn propagate_panic<T>(result: Result<T, JoinError>) -> Option<T> {
+    match result.map_err(JoinError::try_into_panic) {
+        Ok(value) => Some(value),
+        Err(Ok(panic)) => std::panic::resume_unwind(panic),
+        Err(Err(_cancelled)) => None,
     }
 }
 

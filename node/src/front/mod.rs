@@ -337,7 +337,7 @@ impl Admission {
         match (authentic, caller.claim) {
             (true, Claim::Key(key)) => {
                 self.reputation
-                    .record_authentic(caller.source, Some(key), now)
+                    .record_authentic(caller.source, Some(key), now);
             }
             (true, Claim::Nothing | Claim::Secret) => {
                 self.reputation.record_authentic(caller.source, None, now);

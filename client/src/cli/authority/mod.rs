@@ -373,7 +373,7 @@ impl FetchBundle {
             bundle: Some(self.folder),
             fingerprint: Some(self.fingerprint),
         };
-        ShowFingerprint { trust: trust }.run(output)
+        ShowFingerprint { trust }.run(output)
     }
 }
 

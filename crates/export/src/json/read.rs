@@ -54,7 +54,7 @@ pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), Exp
             "schema" if [SCHEMA, COUNT_SCHEMA].contains(&parse::<&str>(value)?) => {}
             "contest" => checker.check_fact(PlaceId::WHOLE, Fact::Contest.as_str(), value)?,
             "contest_name" => {
-                checker.check_fact(PlaceId::WHOLE, Fact::ContestName.as_str(), value)?
+                checker.check_fact(PlaceId::WHOLE, Fact::ContestName.as_str(), value)?;
             }
             "log" => {
                 for (name, value) in parse::<Object<'_>>(value)?.0 {

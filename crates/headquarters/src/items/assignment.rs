@@ -32,6 +32,7 @@ impl<T: Tables> Author<'_, '_, T> {
         let has_separate_entries = self.rows.follows(RuleChange::SeparateEntries)?;
         let has_settled_readings = self.rows.follows(RuleChange::SettledReadings)?;
         let may_take_from = |owner| owner == author.number || !present.contains(&owner);
+        let can_take = |item: &Item| item.can_be_taken_by(author.number, &present);
         let is_eligible = |item: &&Item| {
             item.queue() == queue
                 && !item.is_being_worked_on(&present)
@@ -40,14 +41,11 @@ impl<T: Tables> Author<'_, '_, T> {
                 && item.reserved_for(now).is_none_or(may_take_from)
                 && (!item.for_supervisor || author.role == Role::Supervisor)
                 && match item.matter {
-                    ItemContent::Call { .. } if has_separate_entries => {
-                        item.can_be_taken_by(author.number, &present)
-                    }
+                    ItemContent::Call { .. } if has_separate_entries => can_take(item),
                     ItemContent::Photo { .. } | ItemContent::Review { .. }
                         if has_settled_readings =>
                     {
-                        item.can_be_taken_by(author.number, &present)
-                            && !item.waits_for_chair(&items)
+                        can_take(item) && !item.waits_for_chair(&items)
                     }
                     ItemContent::Call { .. }
                     | ItemContent::Listen { .. }
@@ -61,15 +59,11 @@ impl<T: Tables> Author<'_, '_, T> {
                 let prefers_signing = self.rows.follows(RuleChange::SignaturesFirst)?;
                 let needs_signature =
                     |item: &&Item| prefers_signing && item.reading_of(author.number).is_some();
-                let eligible_items = || items.iter().filter(is_eligible);
-                match eligible_items()
-                    .find(is_listener)
-                    .or_else(|| eligible_items().find(needs_signature))
-                {
-                    Some(urgent_item) => Some(urgent_item.id),
-                    None => self
-                        .rows
-                        .next_call(&items, &present, |item| is_eligible(&item))?,
+                let eligible = || items.iter().filter(is_eligible);
+                let (rows, listener) = (&mut self.rows, eligible().find(is_listener));
+                match listener.or_else(|| eligible().find(needs_signature)) {
+                    Some(urgent) => Some(urgent.id),
+                    None => rows.next_call(&items, &present, |it| is_eligible(&it))?,
                 }
             }
             Queue::Photos => self.rows.next_photo(items.iter().filter(is_eligible))?,
@@ -82,10 +76,8 @@ impl<T: Tables> Author<'_, '_, T> {
         {
             return self.start_review(unit);
         }
-        let Some(mut item) = items.into_iter().find(|item| Some(item.id) == next_id) else {
-            return Ok(Answer::DONE);
-        };
-        self.take(&mut item)
+        let next = items.into_iter().find(|item| Some(item.id) == next_id);
+        next.map_or(Ok(Answer::DONE), |mut item| self.take(&mut item))
     }
 
     /// Gives an item to the author, and answers with it.

@@ -320,7 +320,7 @@ fn add_early_warnings(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
             ("embargo", Verdict::Warning) => "TallyEmbargoOverdue",
             _ => continue,
         };
-        diagnosis.add(runbook, &check.message());
+        diagnosis.add(runbook, check.message());
     }
 }
 

@@ -163,7 +163,7 @@ impl Responses {
                     self.permanent_flags = Some(to_strings(flags));
                 }
                 Some(ResponseCode::UidValidity(uid_validity)) => {
-                    self.uid_validity = Some(*uid_validity)
+                    self.uid_validity = Some(*uid_validity);
                 }
                 _ => {}
             },

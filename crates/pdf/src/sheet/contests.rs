@@ -38,7 +38,7 @@ impl SheetPage<'_> {
             };
             match row {
                 Row::Heading(rules, _) => {
-                    self.draw_contest_name(canvas, area, rules, &contest_name)
+                    self.draw_contest_name(canvas, area, rules, &contest_name);
                 }
                 Row::Candidate(rules, group) => {
                     let id = rules.whole_group(&group.id);

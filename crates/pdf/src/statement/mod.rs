@@ -122,7 +122,7 @@ impl PageContent for NumberedPage<'_> {
             page.y = *y;
             match element {
                 Element::Text(style, x, text) => {
-                    page.write_inline(style.typeface, style.size, *x, text)
+                    page.write_inline(style.typeface, style.size, *x, text);
                 }
                 Element::Rule { x, width } => page.draw_rule(*x, *width),
                 Element::Qr(text) => page.draw_qr(text, layout::QR_SIDE)?,

@@ -180,7 +180,7 @@ impl Globals {
         match kind {
             ROW if read_u16(body, 12) & 0x20 != 0 => metadata.hidden_rows.push((first, first)),
             COLUMNS if read_u16(body, 8) & 0x01 != 0 => {
-                metadata.hidden_columns.push((first, second))
+                metadata.hidden_columns.push((first, second));
             }
             NUMBER | SHORT_NUMBER => self.note_format((first, second), read_u16(body, 4), metadata),
             FORMULA => {
