@@ -330,8 +330,8 @@ async fn slow_links_change_no_leader() {
         .print();
 }
 
-/// Ten reports come within a second, and a round trip takes half a second. If each cosigning round waited for the one
-/// before it, their receipts would have at most four different checkpoints.
+/// Ten reports come within 300 ms, and a round trip takes 200 ms. If each cosigning round waited for the one before it,
+/// their receipts would have three different checkpoints.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs root and network namespaces"]
 async fn cosigning_rounds_overlap_between_distant_nodes() {
@@ -341,10 +341,10 @@ async fn cosigning_rounds_overlap_between_distant_nodes() {
     let stage = stage.run().await.unwrap();
     let lab = Lab { stage, network };
     lab.stage.report(10).await.unwrap();
-    lab.between_all(Link::slow(Duration::from_millis(250)));
+    lab.between_all(Link::slow(Duration::from_millis(100)));
     let stage = &lab.stage;
     let reports = (0..10_u8).map(|number| async move {
-        tokio::time::sleep(Duration::from_millis(100) * number.into()).await;
+        tokio::time::sleep(Duration::from_millis(30) * number.into()).await;
         let answer = stage.report(number.into()).await.unwrap();
         answer.receipt.checkpoint().checkpoint().size
     });
