@@ -53,8 +53,8 @@ pub async fn run(options: &BenchOptions) -> anyhow::Result<Report> {
     let mut report = Report::new(disk, signatures::three_checks()?, options.compare_etcd);
     say("making keys, starting three nodes, every unit reports once");
     let setting = Setting {
-        has_safeguards: !options.no_safeguards,
-        ..Setting::usual()?
+        no_safeguards: options.no_safeguards,
+        ..Setting::default()
     };
     let (mut tally, notes) = tally::start(setting, &folder.path().join("tally"), None).await?;
     let mut etcd = if options.compare_etcd {
@@ -96,7 +96,7 @@ pub async fn run_scale(options: &BenchOptions) -> anyhow::Result<Growth> {
     let folder = folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
     let (mut tally, _notes) =
-        tally::start(Setting::usual()?, &folder.path().join("tally"), None).await?;
+        tally::start(Setting::default(), &folder.path().join("tally"), None).await?;
     let growth = scale::run(&mut tally, options.length(), options.leaves).await?;
     if let Some(path) = &options.svg {
         write(path, growth.to_svg())?;
@@ -116,7 +116,7 @@ pub async fn run_readers(
     let folder = folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
     let within = folder.path().join("tally");
-    let (mut tally, _notes) = tally::start(Setting::usual()?, &within, Some(readers)).await?;
+    let (mut tally, _notes) = tally::start(Setting::default(), &within, Some(readers)).await?;
     let phones = options.phones.map(|count| phones::Phones {
         count: count.into(),
         are_earlier: options.phones_of.is_some(),
@@ -129,7 +129,7 @@ pub async fn run_cache(options: &BenchOptions, connections: u16) -> anyhow::Resu
     let folder = folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
     let (mut tally, _notes) =
-        tally::start(Setting::usual()?, &folder.path().join("tally"), None).await?;
+        tally::start(Setting::default(), &folder.path().join("tally"), None).await?;
     cache::run(&mut tally, folder.path(), connections, options.length()).await
 }
 
@@ -148,7 +148,7 @@ pub async fn run_real_night(options: &BenchOptions) -> anyhow::Result<RealNight>
 pub async fn run_idle(options: &BenchOptions, seconds: u16) -> anyhow::Result<Idle> {
     let folder = folder(options)?;
     let (tally, _notes) =
-        tally::start(Setting::usual()?, &folder.path().join("tally"), None).await?;
+        tally::start(Setting::default(), &folder.path().join("tally"), None).await?;
     idle::run(tally.nodes(), Duration::from_secs(seconds.into())).await
 }
 

@@ -48,7 +48,7 @@ pub struct WholeNight {
 pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight> {
     say(&format!("making the keys of {units} units"));
     let (cluster, mut reports) =
-        tally::prepare(Setting::usual()?, folder, &Scale::units(units.into()))?;
+        tally::prepare(Setting::default(), folder, &Scale::units(units.into()))?;
     for report in &mut reports {
         report.prepare(1)?;
     }

@@ -5,7 +5,7 @@
 use std::cmp::Reverse;
 use std::collections::VecDeque;
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context, anyhow, bail, ensure};
@@ -44,25 +44,11 @@ const WAIT_MS: u32 = 10_000;
 #[derive(Debug)]
 pub(super) struct TallyNodes(Cluster);
 
-/// What a cluster is made with.
-#[derive(Debug)]
+/// How a cluster differs from the usual one, which has safeguards and uses the loopback address.
+#[derive(Debug, Default)]
 pub(super) struct Setting {
-    /// The `tally-node` program.
-    pub(super) binary: PathBuf,
-    pub(super) has_safeguards: bool,
-    /// Without one, the nodes use the loopback address.
+    pub(super) no_safeguards: bool,
     pub(super) network: Option<Arc<Network>>,
-}
-
-impl Setting {
-    /// An election as Tally makes it for users, with the `tally-node` that was built with this program.
-    pub(super) fn usual() -> anyhow::Result<Self> {
-        Ok(Self {
-            binary: beside_this_program("tally-node")?,
-            has_safeguards: true,
-            network: None,
-        })
-    }
 }
 
 /// Starts the nodes, and lets every unit of the night report once. Also returns one correction of every unit, so that
@@ -95,7 +81,7 @@ pub(super) fn prepare(
     scale: &Scale,
 ) -> anyhow::Result<(Cluster, Vec<UnitReport>)> {
     let mut night = Night::generate(SEED, scale);
-    if setting.has_safeguards {
+    if !setting.no_safeguards {
         night.rules = night.rules.with_safeguards();
     }
     let spec = Spec {
@@ -106,7 +92,7 @@ pub(super) fn prepare(
         witnesses: Vec::new(),
         seed: SEED,
         folder: folder.to_path_buf(),
-        binary: setting.binary,
+        binary: beside_this_program("tally-node")?,
         network: setting.network,
     };
     let cluster = Cluster::prepare(spec)?;

@@ -35,11 +35,11 @@ pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result
     let length = Duration::from_secs(options.night_seconds.into());
     let slow_disk = sites::slow_disk(folder)?;
     say("the night of Tally");
-    let (tally, notes) = of_tally(&folder.join("tally"), &slow_disk, length).await?;
+    let (tally, notes) = run_tally(&folder.join("tally"), &slow_disk, length).await?;
     let mut etcd = None;
     if options.compare_etcd {
         say("the night of etcd");
-        let default = of_etcd(&folder.join("etcd"), &slow_disk, &[], &notes, length).await?;
+        let default = run_etcd(&folder.join("etcd"), &slow_disk, &[], &notes, length).await?;
         say("the night of etcd with its shortest timeouts");
         // Its guide to tuning advises about one round trip for a heartbeat, and at least ten for an election.
         let timeouts = [
@@ -47,7 +47,7 @@ pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result
             format!("--election-timeout={}", ROUND_TRIP_MS * 10),
         ];
         let folder = folder.join("etcd-shortest");
-        let shortest = of_etcd(&folder, &slow_disk, &timeouts, &notes, length).await?;
+        let shortest = run_etcd(&folder, &slow_disk, &timeouts, &notes, length).await?;
         etcd = Some([default, shortest]);
     }
     Ok(RealNight {
@@ -59,7 +59,7 @@ pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result
 }
 
 /// Also returns the signed reports.
-async fn of_tally(
+async fn run_tally(
     folder: &Path,
     slow_disk: &[String; 2],
     length: Duration,
@@ -67,7 +67,7 @@ async fn of_tally(
     let scale = Scale::units(PRECINCTS_A_MINUTE * length.as_secs() / 60);
     let setting = Setting {
         network: Some(sites::network()?),
-        ..Setting::usual()?
+        ..Setting::default()
     };
     let (cluster, mut reports) = tally::prepare(setting, folder, &scale)?;
     let notes = reports.iter_mut().map(tally::UnitReport::next_note);
@@ -102,7 +102,7 @@ async fn of_tally(
     Ok((ClusterFigures::new(&exchanges, kill, RECEIPT_FLOOR)?, notes))
 }
 
-async fn of_etcd(
+async fn run_etcd(
     folder: &Path,
     slow_disk: &[String; 2],
     flags: &[String],
