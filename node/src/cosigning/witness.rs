@@ -366,22 +366,22 @@ mod tests {
     #[test]
     fn a_refusal_that_may_be_a_split_view_is_told_from_the_others() {
         let old = TreeSize::new(12);
-        let asked = |status, body: &str| conflict_size(status, body.as_bytes(), old);
+        let parse_answer = |status, body: &str| conflict_size(status, body.as_bytes(), old);
         let (conflict, proof) = (StatusCode::CONFLICT, StatusCode::UNPROCESSABLE_ENTITY);
-        assert!(matches!(asked(conflict, "40\n"), Ok(old_size) if old_size.get() == 40));
+        assert!(matches!(parse_answer(conflict, "40\n"), Ok(old_size) if old_size.get() == 40));
         for (status, body) in [
             (conflict, ""),
             (conflict, "checkpoint does not match"),
             (conflict, "12\n"),
             (proof, ""),
         ] {
-            let answer = asked(status, body);
+            let answer = parse_answer(status, body);
             assert!(
                 matches!(answer, Err(Failure::OtherHistory(_))),
                 "{status} `{body}`: {answer:?}"
             );
         }
-        let unknown = asked(StatusCode::NOT_FOUND, "");
+        let unknown = parse_answer(StatusCode::NOT_FOUND, "");
         assert!(matches!(unknown, Err(Failure::Declined(_))), "{unknown:?}");
     }
 }

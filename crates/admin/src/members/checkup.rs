@@ -476,12 +476,12 @@ mod tests {
             [("nodes", Verdict::Failed), ("margin", Verdict::Failed)]
         );
         assert_eq!(restartable(&view), ["n3"]);
-        let nobody = View {
+        let empty_view = View {
             nodes: vec![(NodeAddress::parse("h:1").unwrap(), Err(Trouble::TimedOut))],
         };
-        assert!(restartable(&nobody).is_empty());
-        assert_eq!(problems(&nobody), [("nodes", Verdict::Failed)]);
-        assert_eq!(of(&nobody, NOW).len(), 1);
+        assert!(restartable(&empty_view).is_empty());
+        assert_eq!(problems(&empty_view), [("nodes", Verdict::Failed)]);
+        assert_eq!(of(&empty_view, NOW).len(), 1);
     }
 
     #[test]
@@ -534,8 +534,11 @@ mod tests {
         let mut nodes = three(&[]);
         nodes[0].installed_build = "1.0.1".to_owned();
         nodes[0].allowed_builds = vec!["1.0.0".to_owned()];
-        let said = check_upgrades(&view(nodes)).says;
-        assert_eq!(said, "n1 runs the frozen build 1.0.0; 1.0.1 is installed");
+        let message = check_upgrades(&view(nodes)).says;
+        assert_eq!(
+            message,
+            "n1 runs the frozen build 1.0.0; 1.0.1 is installed"
+        );
     }
 
     /// Nodes of an earlier version do not report on their machines.

@@ -157,10 +157,10 @@ mod tests {
     fn words_differ_and_every_one_has_its_turn() {
         let all: BTreeSet<&str> = WORDS.into_iter().collect();
         assert_eq!(all.len(), WORDS.len());
-        let seen: BTreeSet<&str> = (0..5_000)
+        let drawn_words: BTreeSet<&str> = (0..5_000)
             .map(|arrived_ms| code_word(ItemId(7), arrived_ms))
             .collect();
-        assert_eq!(seen, all);
+        assert_eq!(drawn_words, all);
         // Fixed for all releases.
         assert_eq!(code_word(ItemId(1), 1_700_000_000_000), "canal");
     }

@@ -219,9 +219,9 @@ mod tests {
                 Code::PermissionDenied,
                 "{field} {incarnation}"
             );
-            let says = status.metadata().get("tally-life").is_some();
+            let has_life_header = status.metadata().get("tally-life").is_some();
             assert_eq!(
-                says,
+                has_life_header,
                 field == "tally-to-life",
                 "a receiver with another directory names its own"
             );

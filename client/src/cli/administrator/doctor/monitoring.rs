@@ -136,13 +136,13 @@ mod tests {
     #[test]
     fn seen_from_here_replaces_only_a_loopback_host() {
         let prometheus = parse_url("monitor.example:9090").unwrap();
-        let seen = |url| reachable_base(url, &prometheus).unwrap().to_string();
+        let base_of = |url| reachable_base(url, &prometheus).unwrap().to_string();
         assert_eq!(
-            seen("http://127.0.0.1:9093/api/v2/alerts"),
+            base_of("http://127.0.0.1:9093/api/v2/alerts"),
             "http://monitor.example:9093/"
         );
         assert_eq!(
-            seen("https://other.example/am/api/v2/alerts"),
+            base_of("https://other.example/am/api/v2/alerts"),
             "https://other.example/am"
         );
     }
