@@ -72,6 +72,32 @@ impl PartResults {
     }
 }
 
+/// The nodes after the last report, before any check has used their memory.
+#[derive(Debug)]
+pub(super) struct IdleNodes {
+    statuses: Vec<v1::NodeStatus>,
+    resident_kib: Vec<u64>,
+}
+
+impl IdleNodes {
+    /// Waits until every node has the whole log.
+    pub(super) async fn wait_for(cluster: &Cluster, night: &Night) -> anyhow::Result<Self> {
+        // The log has the reports and three more leaves: the manifest, the publishers' act and the
+        // totals derived from it.
+        let reports: usize = night.states().map(<[_]>::len).sum();
+        let statuses = cluster.settled(u64::try_from(reports + 3)?).await?;
+        let resident_kib = cluster
+            .ordinals()
+            .into_iter()
+            .map(|ordinal| cluster.process(ordinal, NodeProcess::resident_kib))
+            .collect::<anyhow::Result<_>>()?;
+        Ok(Self {
+            statuses,
+            resident_kib,
+        })
+    }
+}
+
 /// Checks the night as an outside auditor would: with the receipts from the chairs' disks and the
 /// leaves from each node.
 pub(super) async fn after_the_night(
@@ -79,18 +105,15 @@ pub(super) async fn after_the_night(
     night: &Night,
     outbox: &Path,
     course: &Course,
+    idle: IdleNodes,
 ) -> anyhow::Result<CheckResults> {
-    // The log has the reports and three more leaves: the manifest, the publishers' act and the
-    // totals derived from it.
     let reports: usize = night.states().map(<[_]>::len).sum();
-    let size = u64::try_from(reports + 3)?;
-    let statuses = cluster.settled(size).await?;
     let receipts = verify_receipts(outbox, &cluster.written.bundle, cluster.made.fingerprint)?;
 
     let mut lost = reports.saturating_sub(course.receipted.len());
     let mut roots_equal = true;
     let mut logs = Vec::new();
-    for (index, status) in statuses.iter().enumerate() {
+    for (index, status) in idle.statuses.iter().enumerate() {
         let fetched = auditor::log::fetch::fetch_log(&cluster.connections, index).await;
         let entries =
             fetched.map_err(|trouble| anyhow::anyhow!("read the log of a node: {trouble}"))?;
@@ -112,13 +135,6 @@ pub(super) async fn after_the_night(
     for view in whole.contests()? {
         parts.push(PartResults::fetch(cluster, &view).await?);
     }
-    let resident_kib = cluster
-        .ordinals()
-        .into_iter()
-        .map(|ordinal| cluster.process(ordinal, NodeProcess::resident_kib))
-        .collect::<anyhow::Result<_>>()?;
-    // This comes after the memory at rest was measured, because writing and checking four files
-    // uses memory.
     let exports = exports::check(cluster, &recomputed.tables).await?;
     Ok(CheckResults {
         receipts,
@@ -129,7 +145,7 @@ pub(super) async fn after_the_night(
         exports,
         parts,
         units_held: whole.counts()?.held,
-        statuses,
-        resident_kib,
+        statuses: idle.statuses,
+        resident_kib: idle.resident_kib,
     })
 }

@@ -54,7 +54,12 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
     };
     let outbox = place.path.join("outbox");
     let course = night::hold(&mut cluster, &night, &outbox, options).await?;
-    let checked = check::after_the_night(&cluster, &night, &outbox, &course).await?;
+    let idle = check::IdleNodes::wait_for(&cluster, &night).await?;
+    // The recount and the checks each need one processor for about the same time.
+    let recount = options
+        .recount
+        .then(|| recount::start(&cluster, place.path.join("recount")));
+    let checked = check::after_the_night(&cluster, &night, &outbox, &course, idle).await?;
     let fed = options
         .feed
         .as_ref()
@@ -63,9 +68,9 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
     if !options.json {
         anstream::print!("{}", summary.night());
     }
-    if options.recount {
+    if let Some(recount) = recount {
         options.say("\nrecounting with the second verifier");
-        summary.recount = Some(recount::run(&cluster, &place.path.join("recount")).await?);
+        summary.recount = Some(recount.await??);
     }
     if let Some(watching) = &watching {
         summary.observed = Some(observe::lose_nodes(&cluster, watching, options).await?);

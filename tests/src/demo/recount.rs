@@ -1,13 +1,16 @@
 //! Lets the second verifier recount the night as an outsider would: from an archive, the published JSON and the
 //! fingerprint.
 
+use std::ffi::OsString;
 use std::fmt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Output, Stdio};
 
 use anyhow::{Context, ensure};
+use receipt::Fingerprint;
 use serde::Serialize;
 use tokio::process::Command;
+use tokio_util::task::AbortOnDropHandle;
 
 use crate::cluster::{Cluster, beside_this_program};
 
@@ -26,24 +29,41 @@ pub(super) enum Recount {
     Skipped { reason: &'static str },
 }
 
-/// Writes the archive and the results into `folder`, and recounts them.
-pub(super) async fn run(cluster: &Cluster, folder: &Path) -> anyhow::Result<Recount> {
+/// The environment that points `tally` at the cluster.
+type Variables = [(&'static str, OsString)];
+
+/// Writes the archive and the results into `folder` in the background, and recounts them. Dropping the handle ends
+/// the programs that it has started.
+pub(super) fn start(
+    cluster: &Cluster,
+    folder: PathBuf,
+) -> AbortOnDropHandle<anyhow::Result<Recount>> {
+    let (variables, fingerprint) = (cluster.variables(), cluster.made.fingerprint);
+    let recount = async move { run(&variables, fingerprint, &folder).await };
+    AbortOnDropHandle::new(tokio::spawn(recount))
+}
+
+async fn run(
+    variables: &Variables,
+    fingerprint: Fingerprint,
+    folder: &Path,
+) -> anyhow::Result<Recount> {
     if let Some(reason) = reason_to_skip().await {
         return Ok(Recount::Skipped { reason });
     }
     let (archive, results) = (folder.join("archive"), folder.join("results"));
     let export = ["export", "--format", "json", "--all-contests", "--out"];
-    write_with_tally(cluster, &export, &results).await?;
+    write_with_tally(variables, &export, &results).await?;
     let files = std::fs::read_dir(&results)?.map(|file| file.map(|file| file.path()));
     let files = files.collect::<Result<Vec<_>, _>>()?;
 
     let mut recount = Command::new("node");
     recount.arg(Path::new(ROOT).join("client/verifier/bin/recount.mjs"));
     recount.arg(&archive).args(&files).arg("--fingerprint");
-    recount.arg(cluster.made.fingerprint.to_string());
+    recount.arg(fingerprint.to_string());
     let mut printed = String::new();
     for _ in 0..ATTEMPTS {
-        write_with_tally(cluster, &["log", "archive"], &archive).await?;
+        write_with_tally(variables, &["log", "archive"], &archive).await?;
         let output = output_of(&mut recount).await.context("start the recount")?;
         if output.status.success() {
             return Ok(Recount::Confirmed { files: files.len() });
@@ -71,15 +91,19 @@ async fn succeeds(command: &mut Command) -> bool {
     output.is_ok_and(|output| output.status.success())
 }
 
-async fn write_with_tally(cluster: &Cluster, words: &[&str], path: &Path) -> anyhow::Result<()> {
+async fn write_with_tally(
+    variables: &Variables,
+    words: &[&str],
+    path: &Path,
+) -> anyhow::Result<()> {
     let mut tally = Command::new(beside_this_program("tally")?);
-    tally.envs(cluster.variables());
+    tally.envs(variables.iter().cloned());
     let output = output_of(tally.args(words).arg(path)).await;
     let output = output.context("start `tally`")?;
-    let said = String::from_utf8_lossy(&output.stderr);
+    let message = String::from_utf8_lossy(&output.stderr);
     ensure!(
         output.status.success(),
-        "`tally {}`: {said}",
+        "`tally {}`: {message}",
         words.join(" ")
     );
     Ok(())
