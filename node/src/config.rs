@@ -366,38 +366,25 @@ impl Config {
     }
 
     fn contradiction(&self) -> Option<&'static str> {
-        let Raft {
-            heartbeat_ms,
-            election_min_ms,
-            election_max_ms,
-            keep_entries,
-        } = self.raft;
-        let Limits {
-            submissions_in_flight,
-            strangers_in_flight,
-            reads_in_flight,
-            watchers,
-            connections,
-            ..
-        } = self.limits;
+        let (raft, limits) = (&self.raft, &self.limits);
         if note::KeyName::parse(&self.id).is_err() || self.id.contains('/') {
             return Some("`id` is the node's id in the manifest, such as `n1`");
         }
-        if heartbeat_ms == 0 || election_min_ms < heartbeat_ms.saturating_mul(2) {
+        if raft.heartbeat_ms == 0 || raft.election_min_ms < raft.heartbeat_ms.saturating_mul(2) {
             return Some("`raft.election_min_ms` must be at least twice `raft.heartbeat_ms`");
         }
-        if election_max_ms <= election_min_ms {
+        if raft.election_max_ms <= raft.election_min_ms {
             return Some("`raft.election_max_ms` must be above `raft.election_min_ms`");
         }
-        if keep_entries == 0 {
+        if raft.keep_entries == 0 {
             return Some("`raft.keep_entries` must be at least 1");
         }
         let limits = [
-            submissions_in_flight,
-            strangers_in_flight,
-            reads_in_flight,
-            watchers,
-            connections,
+            limits.submissions_in_flight,
+            limits.strangers_in_flight,
+            limits.reads_in_flight,
+            limits.watchers,
+            limits.connections,
         ];
         if limits.contains(&0) {
             return Some("a limit of zero in `[limits]` would refuse everything");
@@ -504,9 +491,7 @@ impl Default for Raft {
 
 /// The line in which a byte range begins, counted from 1.
 fn line_of(text: &str, span: Option<std::ops::Range<usize>>) -> usize {
-    let before = span
-        .and_then(|span| text.get(..span.start))
-        .unwrap_or_default();
+    let before = span.and_then(|span| text.get(..span.start)).unwrap_or("");
     before.matches('\n').count().saturating_add(1)
 }
 

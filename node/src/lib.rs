@@ -61,13 +61,12 @@ use crate::operations::last_minute::LastMinute;
 use crate::operations::observations::Observations;
 use crate::operations::path_test::PathTests;
 use crate::orders::seen_orders::SeenOrders;
-use crate::process::blocking;
 use crate::process::clock::Clock;
 use crate::process::disk_turns::DiskPermits;
 use crate::process::fatal_error::FatalError;
-use crate::process::lock;
 use crate::process::start_error::error_chain;
 use crate::process::throttle::Throttle;
+use crate::process::{blocking, lock};
 use crate::submission::{AwaitedReceipts, NextBatch, RefillGate};
 
 pub use process::start_error::StartError;
@@ -95,9 +94,7 @@ fn build() -> &'static str {
 }
 
 /// The replicated state, stored in RocksDB.
-pub(crate) type State = RocksState;
-
-pub(crate) type Replica = replica::Replica<State>;
+pub(crate) type Replica = replica::Replica<RocksState>;
 
 /// The state that all parts of a running node share.
 #[derive(Debug)]
@@ -282,51 +279,38 @@ impl Core {
     }
 
     /// Reads one consistent state on a thread that may block.
-    pub(crate) fn read<T, F>(self: &Arc<Self>, work: F) -> BoxFuture<'static, Result<T, ReadError>>
-    where
-        T: Send + 'static,
-        F: FnOnce(&Self, &View<'_, FrozenTables<'_>>) -> Result<T, Fault> + Send + 'static,
-    {
+    pub(crate) fn read<T: Send + 'static>(
+        self: &Arc<Self>,
+        work: impl FnOnce(&Self, &View<'_, FrozenTables<'_>>) -> Result<T, Fault> + Send + 'static,
+    ) -> BoxFuture<'static, Result<T, ReadError>> {
         self.read_as(ReadFor::Node, work)
     }
 
     /// Like [`Self::read`], for a public caller. It waits until one of the threads for callers is free, so that many
     /// queries cannot take the threads that submissions need.
-    pub(crate) fn read_public<T, F>(
+    pub(crate) fn read_public<T: Send + 'static>(
         self: &Arc<Self>,
-        work: F,
-    ) -> BoxFuture<'static, Result<T, ReadError>>
-    where
-        T: Send + 'static,
-        F: FnOnce(&Self, &View<'_, FrozenTables<'_>>) -> Result<T, Fault> + Send + 'static,
-    {
+        work: impl FnOnce(&Self, &View<'_, FrozenTables<'_>>) -> Result<T, Fault> + Send + 'static,
+    ) -> BoxFuture<'static, Result<T, ReadError>> {
         self.read_as(ReadFor::Public, work)
     }
 
     /// Reads for any kind of caller. The future is boxed: otherwise the compiler analyses its contents, down to the
     /// last field of consensus, for each method that awaits it. That was half of this crate's compile time.
-    pub(crate) fn read_as<T, F>(
+    pub(crate) fn read_as<T: Send + 'static>(
         self: &Arc<Self>,
         reader: ReadFor,
-        work: F,
-    ) -> BoxFuture<'static, Result<T, ReadError>>
-    where
-        T: Send + 'static,
-        F: FnOnce(&Self, &View<'_, FrozenTables<'_>>) -> Result<T, Fault> + Send + 'static,
-    {
+        work: impl FnOnce(&Self, &View<'_, FrozenTables<'_>>) -> Result<T, Fault> + Send + 'static,
+    ) -> BoxFuture<'static, Result<T, ReadError>> {
         self.read_tables(reader, move |core, tables| work(core, &View::new(tables)))
     }
 
     /// Like [`Self::read_as`], for callers that also read tables outside the ledger.
-    pub(crate) fn read_tables<T, F>(
+    pub(crate) fn read_tables<T: Send + 'static>(
         self: &Arc<Self>,
         reader: ReadFor,
-        work: F,
-    ) -> BoxFuture<'static, Result<T, ReadError>>
-    where
-        T: Send + 'static,
-        F: FnOnce(&Self, &FrozenTables<'_>) -> Result<T, Fault> + Send + 'static,
-    {
+        work: impl FnOnce(&Self, &FrozenTables<'_>) -> Result<T, Fault> + Send + 'static,
+    ) -> BoxFuture<'static, Result<T, ReadError>> {
         let core = Arc::clone(self);
         Box::pin(async move {
             // The semaphores are never closed, so every waiting caller gets a turn. Admission limits how many wait.
@@ -336,11 +320,8 @@ impl Core {
                 ReadFor::Public => core.public_reads.acquire().await.ok(),
             };
             let reader = Arc::clone(&core);
-            let reading = blocking::run(move || reader.read_here(work));
-            let read = reading
-                .await
-                .map_err(|_interrupted| ReadError::Interrupted)?;
-            read.map_err(ReadError::Fault)
+            let read = blocking::run(move || reader.read_here(work)).await;
+            Ok(read.map_err(|_interrupted| ReadError::Interrupted)??)
         })
     }
 
@@ -350,10 +331,8 @@ impl Core {
         &self,
         work: impl FnOnce(&Self, &FrozenTables<'_>) -> Result<T, Fault>,
     ) -> Result<T, Fault> {
-        let read = self
-            .replica
-            .state()
-            .read_at_once(|tables| work(self, tables));
+        let state = self.replica.state();
+        let read = state.read_at_once(|tables| work(self, tables));
         read.inspect_err(|fault| self.fatal.set(StartError::Unreadable(fault.clone())))
     }
 
@@ -368,10 +347,7 @@ impl Core {
 
     /// The manifest that is active now.
     pub(crate) fn active_manifest_now(&self) -> Result<Option<Arc<ActiveManifest>>, ReadError> {
-        Ok(self.read_here(|core, tables| {
-            let view = View::new(tables);
-            core.manifests.at(&view, view.tree_size()?)
-        })?)
+        Ok(self.read_here(|core, tables| core.manifests.current(&View::new(tables)))?)
     }
 
     /// Whether the leaves of a lost log are being imported. The active manifest then still has the origin of the lost

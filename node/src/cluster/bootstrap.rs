@@ -28,11 +28,8 @@ pub(crate) struct InitialMembers(BTreeMap<u64, PeerNode>);
 impl InitialMembers {
     /// Checks the members: exactly the manifest's nodes, each once, each with its data directory.
     pub(crate) fn new(manifest: &Manifest, members: Vec<Member>) -> Result<Self, Status> {
-        let expected: BTreeSet<(u64, String)> = manifest
-            .nodes
-            .iter()
-            .map(|line| (line.ordinal, line.id.to_string()))
-            .collect();
+        let nodes = manifest.nodes.iter();
+        let expected: BTreeSet<_> = nodes.map(|it| (it.ordinal, it.id.to_string())).collect();
         let actual: BTreeSet<(u64, String)> = members
             .iter()
             .map(|member| (member.ordinal, member.name.clone()))
@@ -43,13 +40,7 @@ impl InitialMembers {
             ));
         }
         let check_member = |member: Member| {
-            let Member {
-                ordinal,
-                name,
-                peer_address,
-                api_address,
-                incarnation,
-            } = member;
+            let (ordinal, incarnation) = (member.ordinal, member.incarnation);
             if incarnation.parse::<Incarnation>().is_err() {
                 return Err(Status::invalid_argument(format!(
                     "the members must name their data directories: 32 hexadecimal digits, as in each \
@@ -57,24 +48,21 @@ impl InitialMembers {
                 )));
             }
             let is_graphic = |text: &str| text.bytes().all(|byte| byte.is_ascii_graphic());
-            if !is_graphic(&peer_address) || !is_graphic(&api_address) {
+            if !is_graphic(&member.peer_address) || !is_graphic(&member.api_address) {
                 return Err(Status::invalid_argument(format!(
                     "an address of node {ordinal} is invalid"
                 )));
             }
             let node = PeerNode {
-                name,
-                peer_address,
-                api_address,
+                name: member.name,
+                peer_address: member.peer_address,
+                api_address: member.api_address,
                 incarnation,
             };
             Ok((ordinal, node))
         };
-        members
-            .into_iter()
-            .map(check_member)
-            .collect::<Result<_, _>>()
-            .map(Self)
+        let checked = members.into_iter().map(check_member);
+        checked.collect::<Result<_, _>>().map(Self)
     }
 
     /// A hash of all members. No part contains a space or a line feed, so different members have different hashes.
@@ -91,25 +79,18 @@ impl InitialMembers {
     /// Admits this node to a cluster of these members. They must name this data directory.
     pub(crate) fn admit(&self, core: &Core) -> Result<(), Status> {
         let incarnation = core.disk.incarnation.to_string();
-        match self.0.get(&core.whoami.ordinal) {
-            Some(node) if node.incarnation == incarnation => {}
-            Some(node) => {
-                return Err(Status::failed_precondition(format!(
-                    "the member list has data directory {} for this node, and this is {incarnation}: a node \
+        let node = self.0.get(&core.whoami.ordinal);
+        let node =
+            node.ok_or_else(|| Status::invalid_argument("this node is not among the members"))?;
+        if node.incarnation != incarnation {
+            return Err(Status::failed_precondition(format!(
+                "the member list has data directory {} for this node, and this is {incarnation}: a node \
                      that lost its directory must be replaced",
-                    node.incarnation
-                )));
-            }
-            None => {
-                return Err(Status::invalid_argument(
-                    "this node is not among the members",
-                ));
-            }
+                node.incarnation
+            )));
         }
-        core.disk
-            .admitted
-            .admit(self.hash())
-            .map_err(|error| admit_status(core, &error))
+        let admitted = core.disk.admitted.admit(self.hash());
+        admitted.map_err(|error| admit_status(core, &error))
     }
 
     /// Founds the cluster, unless that was done before. Returns what every member supports, or what the first
@@ -119,10 +100,8 @@ impl InitialMembers {
             return Ok(Support::FIRST_RELEASE);
         }
         let hash = self.hash();
-        core.disk
-            .admitted
-            .agree(hash)
-            .map_err(|error| admit_status(core, &error))?;
+        let agreed = core.disk.admitted.agree(hash);
+        agreed.map_err(|error| admit_status(core, &error))?;
         let peers = self.0.iter();
         let peers = peers.filter(|(ordinal, _)| **ordinal != core.whoami.ordinal);
         let mut support = Support::THIS_RELEASE;
@@ -151,10 +130,8 @@ pub(crate) fn agree(core: &Core, members_hash: Hash) -> Result<(), Status> {
             "this node belongs to a cluster already; a node that lost its directory must be replaced",
         ));
     }
-    core.disk
-        .admitted
-        .agree(members_hash)
-        .map_err(|error| admit_status(core, &error))?;
+    let agreed = core.disk.admitted.agree(members_hash);
+    agreed.map_err(|error| admit_status(core, &error))?;
     // A cluster that begins now has no freeze yet.
     core.disk.freeze.mark_synced();
     Ok(())

@@ -85,9 +85,7 @@ fn check_all_signed(genesis: Manifest, mut unsigned: Vec<SignedNote>) -> Result<
             }
         }
         if chain.len() == tried_count {
-            let why = chain
-                .last()
-                .and_then(|last| last.endorses(unsigned_note).err());
+            let why = chain.last().and_then(|it| it.endorses(unsigned_note).err());
             let why = why.map(|why| format!(": {why}")).unwrap_or_default();
             return Err(Status::permission_denied(format!(
                 "the election's authority has not signed a version of the bundle{why}"
@@ -98,10 +96,8 @@ fn check_all_signed(genesis: Manifest, mut unsigned: Vec<SignedNote>) -> Result<
 }
 
 fn same_authority(one: &Manifest, other: &Manifest) -> bool {
-    one.authority == other.authority
-        && one
-            .keys_of(Role::Authority)
-            .eq(other.keys_of(Role::Authority))
+    let keys = one.keys_of(Role::Authority);
+    one.authority == other.authority && keys.eq(other.keys_of(Role::Authority))
 }
 
 fn parse_manifest(note: &SignedNote) -> Result<Manifest, Status> {

@@ -159,22 +159,19 @@ impl Succession {
         }
         let command = Command::manifest(core.command_time(), self.note.clone(), files);
         let outcome = submission::record_first(core, command, support.level).await?;
-        for note in amendments_left
-            .into_iter()
-            .filter(|_| outcome.leaf().is_some())
-        {
-            let command = Command::note(core.command_time(), note);
-            submission::record_first(core, command, RuleLevel::FIRST).await?;
+        if outcome.leaf().is_some() {
+            for note in amendments_left {
+                let command = Command::note(core.command_time(), note);
+                submission::record_first(core, command, RuleLevel::FIRST).await?;
+            }
         }
         Ok(outcome)
     }
 
     fn files_of(&self, manifest: &Manifest) -> Vec<Vec<u8>> {
-        manifest
-            .named_files()
-            .iter()
-            .filter_map(|hash| self.bundle.files.get(hash).cloned())
-            .collect()
+        let file = |hash| self.bundle.files.get(hash).cloned();
+        let hashes = manifest.named_files();
+        hashes.iter().filter_map(file).collect()
     }
 }
 

@@ -72,6 +72,13 @@ pub(crate) enum ForwardAnswer<A> {
     Lost(String),
 }
 
+impl<A> ForwardAnswer<A> {
+    fn from_decoded(answer: Result<A, impl std::fmt::Display>) -> Self {
+        let unreadable = |error| Self::Lost(format!("the leader's answer is unreadable: {error}"));
+        answer.map_or_else(unreadable, Self::Answer)
+    }
+}
+
 /// The client for the other nodes.
 #[derive(Debug)]
 pub(crate) struct PeerCalls {
@@ -115,12 +122,9 @@ impl PeerCalls {
             client.forward(request).await
         });
         match answer.await.map(|response| response.result) {
-            Ok(Some(forward_response::Result::Outcome(bytes))) => match Outcome::decode(&bytes) {
-                Ok(outcome) => ForwardAnswer::Answer(outcome),
-                Err(error) => {
-                    ForwardAnswer::Lost(format!("the leader's answer is unreadable: {error}"))
-                }
-            },
+            Ok(Some(forward_response::Result::Outcome(bytes))) => {
+                ForwardAnswer::from_decoded(Outcome::decode(&bytes))
+            }
             Ok(Some(forward_response::Result::NotLeader(_))) => ForwardAnswer::NotLeader,
             Ok(None) => ForwardAnswer::Lost("the leader's answer is empty".to_owned()),
             Err(error) => ForwardAnswer::Lost(error),
@@ -138,12 +142,7 @@ impl PeerCalls {
         });
         match call.await.map(|response| response.result) {
             Ok(Some(work_response::Result::Answer(bytes))) => {
-                match serde_json::from_slice(&bytes) {
-                    Ok(answer) => ForwardAnswer::Answer(answer),
-                    Err(error) => {
-                        ForwardAnswer::Lost(format!("the leader's answer is unreadable: {error}"))
-                    }
-                }
+                ForwardAnswer::from_decoded(serde_json::from_slice(&bytes))
             }
             Ok(Some(work_response::Result::NotLeader(_))) => ForwardAnswer::NotLeader,
             Ok(Some(work_response::Result::NotOpen(what))) => ForwardAnswer::NotOpen(what),
@@ -265,30 +264,24 @@ impl PeerCalls {
         })
     }
 
-    async fn call_peer<T, F>(
+    async fn call_peer<T, F: Future<Output = Result<tonic::Response<T>, Status>>>(
         &self,
         peer: u64,
         deadline: Duration,
         call: impl FnOnce(PeerConnection) -> F,
-    ) -> Result<T, String>
-    where
-        F: Future<Output = Result<tonic::Response<T>, Status>>,
-    {
+    ) -> Result<T, String> {
         let node = self.status.borrow().members.nodes.get(&peer).cloned();
         let node = node.ok_or_else(|| format!("node {peer} is not a member"))?;
         self.call_node(peer, &node, deadline, call).await
     }
 
-    async fn call_node<T, F>(
+    async fn call_node<T, F: Future<Output = Result<tonic::Response<T>, Status>>>(
         &self,
         peer: u64,
         node: &PeerNode,
         deadline: Duration,
         call: impl FnOnce(PeerConnection) -> F,
-    ) -> Result<T, String>
-    where
-        F: Future<Output = Result<tonic::Response<T>, Status>>,
-    {
+    ) -> Result<T, String> {
         let client = self.transport.peer_client(peer, node)?;
         let Ok(answer) = tokio::time::timeout(deadline, call(client)).await else {
             return Err("no answer in time".to_owned());

@@ -38,27 +38,28 @@ impl ActiveManifests {
         size: TreeSize,
     ) -> Result<Option<Arc<ActiveManifest>>, Fault> {
         let versions = view.manifests()?;
-        let Some(version) = versions
-            .iter()
-            .rfind(|version| version.index.get() < size.get())
-        else {
+        let Some(version) = versions.iter().rfind(|it| it.index.get() < size.get()) else {
             return Ok(None);
         };
         let version = version.version;
-        if let Some((_, active)) = self.cached().filter(|(newest, _)| *newest == version) {
+        let cached = lock(&self.newest).clone();
+        if let Some((_, active)) = cached.filter(|(newest, _)| *newest == version) {
             return Ok(Some(active));
         }
         let Some(manifest) = view.manifest_at(size)? else {
             return Ok(None);
         };
         let active = Arc::new(ActiveManifest::new(manifest, Arc::clone(&self.verified)));
-        let mut newest = lock(&self.newest);
-        *newest = Some((version, Arc::clone(&active)));
+        *lock(&self.newest) = Some((version, Arc::clone(&active)));
         Ok(Some(active))
     }
 
-    fn cached(&self) -> Option<(u64, Arc<ActiveManifest>)> {
-        lock(&self.newest).clone()
+    /// The manifest that is active for the whole tree of `view`.
+    pub(crate) fn current<T: Tables>(
+        &self,
+        view: &View<'_, T>,
+    ) -> Result<Option<Arc<ActiveManifest>>, Fault> {
+        self.at(view, view.tree_size()?)
     }
 }
 
@@ -95,9 +96,7 @@ impl ActiveManifest {
     /// The key of an outside witness by its id.
     pub(crate) fn witness(&self, id: &str) -> Option<&VerifierKey> {
         let mut witnesses = self.manifest.witnesses.iter();
-        witnesses
-            .find(|witness| witness.id.as_str() == id)
-            .map(|witness| &witness.key)
+        Some(&witnesses.find(|witness| witness.id.as_str() == id)?.key)
     }
 
     /// Whether a majority of the nodes has cosigned, and no line is invalid.
@@ -108,11 +107,8 @@ impl ActiveManifest {
 
     /// Whether the checkpoint has a valid line of this key.
     pub(crate) fn is_signed_by(&self, signed: &SignedCheckpoint, key: &VerifierKey) -> bool {
-        let line = signed.line_of(key);
-        line.is_some_and(|line| {
-            self.verified
-                .signs_checkpoint(key, signed.checkpoint(), line)
-        })
+        let (checkpoint, line) = (signed.checkpoint(), signed.line_of(key));
+        line.is_some_and(|line| self.verified.signs_checkpoint(key, checkpoint, line))
     }
 
     /// Verifies the nodes' lines now, so that later checks find them remembered.

@@ -118,10 +118,8 @@ fn decide<T: Tables>(
         return Ok(Err(Refusal::NotYet));
     }
     let published = core.disk.checkpoints.newest();
-    if let Err(reason) = core
-        .vetted
-        .check(core.replica.state(), published.as_deref())
-    {
+    let state = core.replica.state();
+    if let Err(reason) = core.vetted.check(state, published.as_deref()) {
         let reason = format!("the snapshot this node was sent is wrong: {reason}");
         core.stop_cosigning(StopKind::SnapshotWrong, &reason);
         return Ok(Err(Refusal::Stopped));
@@ -174,10 +172,8 @@ fn handle_declined(core: &Core, caller: u64, tree: Asked, decision: Decision) ->
             );
             core.evidence
                 .save("rewrite", &signed.size.to_string(), &text);
-            core.stop_cosigning(
-                StopKind::TreeRewritten,
-                "its own tree no longer begins with the tree it signed",
-            );
+            let reason = "its own tree no longer begins with the tree it signed";
+            core.stop_cosigning(StopKind::TreeRewritten, reason);
             Err(Refusal::Rewrite)
         }
         Decision::NotYet | Decision::Sign { .. } | Decision::SignAgain { .. } => {

@@ -185,11 +185,8 @@ impl Checkpoints {
             }
             Some(stored) => {
                 let line_count = stored.lines().len();
-                let merged = signed
-                    .lines()
-                    .iter()
-                    .cloned()
-                    .fold(stored, SignedCheckpoint::with_line);
+                let lines = signed.lines().iter().cloned();
+                let merged = lines.fold(stored, SignedCheckpoint::with_line);
                 if merged.lines().len() == line_count {
                     return Ok(InsertResult::Known);
                 }
@@ -199,9 +196,8 @@ impl Checkpoints {
         store.append(&merged, grade(&merged))?;
         self.unflushed.notify_one();
         self.newest.send_if_modified(|newest| {
-            let is_newer = newest
-                .as_ref()
-                .is_none_or(|newest| newest.checkpoint().size <= size);
+            let newest_size = newest.as_ref().map(|it| it.checkpoint().size);
+            let is_newer = newest_size.is_none_or(|newest_size| newest_size <= size);
             if is_newer {
                 *newest = Some(Arc::new(merged));
             }
@@ -313,14 +309,12 @@ impl Checkpoints {
 
     /// The size of that checkpoint; zero if there is none.
     pub(crate) fn newest_size_within(&self, size: TreeSize) -> TreeSize {
-        let store = lock(&self.store);
-        store.newest_within(size).unwrap_or_default()
+        lock(&self.store).newest_within(size).unwrap_or_default()
     }
 
     /// The published checkpoint of exactly this size.
     pub(crate) fn at_size(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
-        let store = lock(&self.store);
-        store.read(size)
+        lock(&self.store).read(size)
     }
 }
 
@@ -363,11 +357,9 @@ impl RecordFile {
         self.unwritten.extend_from_slice(&length.to_be_bytes());
         self.unwritten.extend_from_slice(&checksum(&content));
         self.unwritten.extend_from_slice(&content);
-        let end = self
-            .end
-            .saturating_add(HEADER_BYTES)
-            .saturating_add(u64::from(length));
-        self.index_record(signed.checkpoint().size, grade, u64::from(length), end);
+        let length = u64::from(length);
+        let end = self.end.saturating_add(HEADER_BYTES).saturating_add(length);
+        self.index_record(signed.checkpoint().size, grade, length, end);
         Ok(())
     }
 
@@ -463,13 +455,8 @@ fn next_record(
     reader.read_exact(&mut length)?;
     reader.read_exact(&mut sum)?;
     let length = u32::from_be_bytes(length);
-    let (Ok(content_len), true) = (
-        usize::try_from(length),
-        u64::from(length) <= remaining.saturating_sub(HEADER_BYTES),
-    ) else {
-        return Ok(None);
-    };
-    if content_len > MAX_RECORD {
+    let content_len = usize::try_from(length).unwrap_or(usize::MAX);
+    if content_len > MAX_RECORD || u64::from(length) > remaining.saturating_sub(HEADER_BYTES) {
         return Ok(None);
     }
     content.resize(content_len, 0);

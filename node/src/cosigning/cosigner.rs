@@ -261,8 +261,7 @@ impl<F: SealedFile> Cosigner<F> {
 
     /// Why this node has stopped cosigning, if it has.
     pub fn stopped(&self) -> Option<CosigningStop> {
-        let memory = lock(&self.memory);
-        memory.stopped.clone()
+        lock(&self.memory).stopped.clone()
     }
 
     /// For how long a signature has been waiting for the disk; zero if none waits.

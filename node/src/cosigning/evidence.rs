@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::{Mutex, MutexGuard};
+use std::sync::Mutex;
 
 use telemetry::Counter;
 
@@ -73,7 +73,7 @@ impl Evidence {
 
     /// Counts a file towards each of these limits, if at least one of them is not reached.
     fn reserve(&self, limits: &[FileLimit]) -> bool {
-        let mut file_counts = self.file_counts();
+        let mut file_counts = lock(&self.file_counts);
         let has_space = |limit: &FileLimit| {
             file_counts.get(&limit.name).copied().unwrap_or_default() < limit.max_files
         };
@@ -88,16 +88,12 @@ impl Evidence {
     }
 
     fn release(&self, limits: &[FileLimit]) {
-        let mut file_counts = self.file_counts();
+        let mut file_counts = lock(&self.file_counts);
         for limit in limits {
             if let Some(count) = file_counts.get_mut(&limit.name) {
                 *count = count.saturating_sub(1);
             }
         }
-    }
-
-    fn file_counts(&self) -> MutexGuard<'_, BTreeMap<String, usize>> {
-        lock(&self.file_counts)
     }
 }
 
@@ -119,13 +115,11 @@ fn limits_for(kind: &str, label: &str) -> Vec<FileLimit> {
             }];
         }
     };
-    signers
-        .split('-')
-        .map(|node| FileLimit {
-            name: format!("{kind}-{node}"),
-            max_files: MAX_PER_NODE,
-        })
-        .collect()
+    let node_limit = |node| FileLimit {
+        name: format!("{kind}-{node}"),
+        max_files: MAX_PER_NODE,
+    };
+    signers.split('-').map(node_limit).collect()
 }
 
 #[cfg(test)]

@@ -20,11 +20,9 @@ use witness::gossip::{Comparison, Stand, StateComparison};
 
 use crate::cosigning::active_manifest::ActiveManifest;
 use crate::cosigning::checkpoints::{InsertError, InsertResult};
-use crate::cosigning::heads;
-use crate::cosigning::old_copy;
-use crate::cosigning::state_digests;
 use crate::cosigning::state_digests::DigestMatches;
 use crate::cosigning::stop::StopKind;
+use crate::cosigning::{heads, old_copy, state_digests};
 use crate::orders::{freeze, rule_level};
 use crate::process::tasks::every;
 use crate::{Core, ReadError, ReadFor};
@@ -112,15 +110,13 @@ fn own_gossip(core: &Core, tables: &FrozenTables<'_>) -> Result<GossipResponse, 
         tracing::warn!(%error, "the published checkpoints cannot be read");
         None
     });
+    let digests = state_digests::newest(core, tables)?;
+    let published = checkpoints.newest();
     Ok(GossipResponse {
-        digests: Some(state_digests::newest(core, tables)?),
+        digests: Some(digests),
         clock_unix_seconds: core.clock.seconds().get(),
         signed: signed.as_ref().map(encode).unwrap_or_default(),
-        published: checkpoints
-            .newest()
-            .as_deref()
-            .map(encode)
-            .unwrap_or_default(),
+        published: published.as_deref().map(encode).unwrap_or_default(),
         // This checkpoint may have gained its last line after larger ones were published.
         completed: completed.as_ref().map(encode).unwrap_or_default(),
         freeze: core.disk.freeze.bytes().into(),
@@ -160,7 +156,7 @@ pub(crate) fn answer(
         let mut own_gossip = own_gossip(core, tables)?;
         let view = &View::new(tables);
         if is_starting
-            && let Some(active) = core.manifests.at(view, view.tree_size()?)?
+            && let Some(active) = core.manifests.current(view)?
             && let Some(line) = active.node(from)
         {
             let checkpoints = &core.disk.checkpoints;
@@ -170,10 +166,8 @@ pub(crate) fn answer(
         core.peer_records.fill_response(from, &mut own_gossip);
         if compare_at.is_empty() {
             // The request comes from an earlier release.
-            own_gossip.digests = own_gossip
-                .digests
-                .as_ref()
-                .map(state_digests::leaf_digest_only);
+            let digests = own_gossip.digests.as_ref();
+            own_gossip.digests = digests.map(state_digests::leaf_digest_only);
         }
         own_gossip.compared = state_digests::answers(core, tables, compare_at)?;
         Ok(own_gossip)
@@ -256,9 +250,7 @@ pub(crate) async fn complete(
         active.verify_ahead(&signed);
     }
     if let Ok(line) = own_line.await {
-        let signed = signed.with_line(line);
-        // If the state cannot be read, the read itself ends the node.
-        drop(core.read_here(|core, tables| receive_checkpoint(core, &View::new(tables), signed)));
+        store_completed(&core, signed.with_line(line));
     }
 }
 
@@ -268,10 +260,13 @@ fn complete_deferred(core: &Core) {
         && let Ok(signed) = SignedCheckpoint::parse(&request)
         && signed.checkpoint().size > core.disk.checkpoints.newest_size()
     {
-        let signed = signed.with_line(line);
-        // If the state cannot be read, the read itself ends the node.
-        drop(core.read_here(|core, tables| receive_checkpoint(core, &View::new(tables), signed)));
+        store_completed(core, signed.with_line(line));
     }
+}
+
+fn store_completed(core: &Core, signed: SignedCheckpoint) {
+    // If the state cannot be read, the read itself ends the node.
+    drop(core.read_here(|core, tables| receive_checkpoint(core, &View::new(tables), signed)));
 }
 
 /// Keeps a checkpoint if enough nodes have signed it. Returns false if too few have.
@@ -346,10 +341,8 @@ fn store_checkpoint<T: Tables>(
             });
             let mut pair = known.iter().chain([&signed]);
             let result = pair.try_for_each(|head| heads::evaluate(core, view, head).map(drop));
-            core.stop_cosigning(
-                StopKind::TwoCheckpoints,
-                "two checkpoints of one size with different roots are published",
-            );
+            let reason = "two checkpoints of one size with different roots are published";
+            core.stop_cosigning(StopKind::TwoCheckpoints, reason);
             result.map(|()| false)
         }
         Err(error @ InsertError::Disk(_)) => {
@@ -419,23 +412,18 @@ fn handle_comparison<T: Tables>(
             );
         }
     }
-    let Some(active) = core.manifests.at(view, view.tree_size()?)? else {
+    let Some(active) = core.manifests.current(view)? else {
         return Ok(());
     };
     if core.agreement(active.nodes().len()) == Stand::Outvoted {
         // If a signed head also contradicts this node, the state differs because the tree does.
-        let (kind, reason) = if core.gossip().is_disputed() {
-            (
-                StopKind::OtherTree,
-                "a majority of the nodes holds another tree than this one",
-            )
+        if core.gossip().is_disputed() {
+            let reason = "a majority of the nodes holds another tree than this one";
+            core.stop_cosigning(StopKind::OtherTree, reason);
         } else {
-            (
-                StopKind::OtherState,
-                "a majority of the nodes holds another state than this one",
-            )
-        };
-        core.stop_cosigning(kind, reason);
+            let reason = "a majority of the nodes holds another state than this one";
+            core.stop_cosigning(StopKind::OtherState, reason);
+        }
     }
     Ok(())
 }

@@ -2,6 +2,8 @@
 //! received lately. Contradictions become evidence, and this node may stop cosigning. `witness::gossip` decides which
 //! heads contradict each other, and whether this node or the others are wrong.
 
+use std::io;
+
 use ledger::{Fault, Tables, View};
 use merkle::{Hash, TreeSize};
 use note::{Checkpoint, SignedCheckpoint};
@@ -69,11 +71,8 @@ fn own_head<T: Tables>(
         root,
     };
     let own_line = core.disk.log_key.sign(&checkpoint.text());
-    let published = core.disk.checkpoints.at_size(size).unwrap_or_else(|error| {
-        // This node's line alone is also evidence, but weaker.
-        tracing::warn!(%error, "the published checkpoints cannot be read");
-        None
-    });
+    // This node's line alone is also evidence, but weaker.
+    let published = warn_if_unreadable(core.disk.checkpoints.at_size(size));
     let published = published
         .filter(|published| *published.checkpoint() == checkpoint)
         .map(|published| published.lines().to_vec())
@@ -94,14 +93,7 @@ fn find_contradiction<T: Tables>(
     head: &SignedCheckpoint,
 ) -> Result<Option<Contradiction>, Fault> {
     let (head_size, own_size) = (head.checkpoint().size, view.tree_size()?);
-    let newest = core
-        .disk
-        .checkpoints
-        .newest_within(own_size)
-        .unwrap_or_else(|error| {
-            tracing::warn!(%error, "the published checkpoints cannot be read");
-            None
-        });
+    let newest = warn_if_unreadable(core.disk.checkpoints.newest_within(own_size));
     let Some(larger) = newest.filter(|newest| newest.checkpoint().size > head_size) else {
         return Ok(None);
     };
@@ -112,13 +104,17 @@ fn find_contradiction<T: Tables>(
     let Ok(proof) = view.consistency(head_size, larger.checkpoint().size) else {
         return Ok(None);
     };
-    let keys: Vec<_> = active
-        .node_keys()
-        .into_iter()
-        .flat_map(|node| [node.log, node.cosigner])
-        .collect();
+    let nodes = active.node_keys().into_iter();
+    let keys: Vec<_> = nodes.flat_map(|node| [node.log, node.cosigner]).collect();
     let beginning = Beginning { root, proof };
     Ok(Contradiction::across(&keys, head, beginning, &larger))
+}
+
+fn warn_if_unreadable(read: io::Result<Option<SignedCheckpoint>>) -> Option<SignedCheckpoint> {
+    read.unwrap_or_else(|error| {
+        tracing::warn!(%error, "the published checkpoints cannot be read");
+        None
+    })
 }
 
 fn save_evidence(core: &Core, active: &ActiveManifest, contradiction: &Contradiction) {
@@ -132,10 +128,8 @@ fn handle_verdict(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint,
     if let Some(contradiction) = &verdict.contradiction {
         save_evidence(core, active, contradiction);
     }
-    let own_keys = active.node_keys();
-    let own_keys = own_keys
-        .iter()
-        .find(|node| node.ordinal == core.whoami.ordinal);
+    let keys = active.node_keys();
+    let own_keys = keys.iter().find(|node| node.ordinal == core.whoami.ordinal);
     if own_keys.is_some_and(|own_keys| core.gossip().is_equivocator(own_keys)) {
         core.stop_cosigning(
             StopKind::KeyMisused,
@@ -156,25 +150,19 @@ fn handle_verdict(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint,
         // A majority has signed a root that differs from this node's. Either this node is wrong, or an attacker has a
         // majority of the keys. There cannot be another majority for this node's root unless keys signed both, and such
         // keys do not count. In both cases this node stops signing.
-        core.stop_cosigning(
-            StopKind::OtherTree,
-            "a majority has cosigned another root than this node computes",
-        );
+        let reason = "a majority has cosigned another root than this node computes";
+        core.stop_cosigning(StopKind::OtherTree, reason);
     } else if core.agreement(active.nodes().len()) == Stand::Outvoted {
-        core.stop_cosigning(
-            StopKind::OtherTree,
-            "a majority of the nodes holds another tree than this one",
-        );
+        let reason = "a majority of the nodes holds another tree than this one";
+        core.stop_cosigning(StopKind::OtherTree, reason);
     }
 }
 
 /// The size and the nodes that signed both heads, such as `40-n1`.
 fn evidence_label(active: &ActiveManifest, contradiction: &Contradiction) -> String {
     let signers = contradiction.double_signers();
-    let nodes = active
-        .nodes()
-        .iter()
-        .filter(|line| signers.contains(&line.log) || signers.contains(&line.cosigner));
+    let nodes = active.nodes().iter();
+    let nodes = nodes.filter(|it| signers.contains(&it.log) || signers.contains(&it.cosigner));
     nodes.fold(contradiction.size().to_string(), |label, line| {
         format!("{label}-{}", line.id)
     })

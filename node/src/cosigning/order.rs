@@ -26,34 +26,21 @@ const RETRY_PAUSE: Duration = Duration::from_millis(250);
 /// Resumes cosigning on this node if its state equals that of a majority.
 pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), OrderError> {
     let Some(stop) = core.disk.cosigner.stopped() else {
-        return Err(OrderRefusal::new(
-            "cosigns",
-            "this node has not stopped cosigning",
-            "check `tally cluster cosigning`",
-        )
-        .into());
+        let what = "this node has not stopped cosigning";
+        return Err(OrderRefusal::new("cosigns", what, "check `tally cluster cosigning`").into());
     };
     if !stop.kind.is_liftable() {
-        return Err(OrderRefusal::new(
-            "not_lifted",
-            format!(
-                "it stopped for another reason than a differing state: {}",
-                stop.reason
-            ),
-            stop.kind.advice(),
-        )
-        .into());
+        let reason = &stop.reason;
+        let what = format!("it stopped for another reason than a differing state: {reason}");
+        return Err(OrderRefusal::new("not_lifted", what, stop.kind.advice()).into());
     }
     compare_again(core).await?;
     match blocking::in_place(|| core.disk.cosigner.resume(&stop)) {
         Ok(true) => {}
         Ok(false) => {
-            return Err(OrderRefusal::new(
-                "overtaken",
-                "the reason has changed meanwhile",
-                "check `tally cluster cosigning`",
-            )
-            .into());
+            let what = "the reason has changed meanwhile";
+            let advice = "check `tally cluster cosigning`";
+            return Err(OrderRefusal::new("overtaken", what, advice).into());
         }
         Err(error) => {
             core.fail_on_disk_error(&error);
@@ -75,44 +62,30 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
             return Err(CallError::NoElection.into());
         };
         let nodes = active.nodes();
-        let compared = gossip::round(core).await;
+        let mut by_peer = gossip::round(core).await;
         let is_listed = |peer: &u64| nodes.iter().any(|node| node.ordinal == *peer);
-        let compared = compared
-            .iter()
-            .filter(|(peer, matches)| is_listed(peer) && covers_whole_state(matches));
-        let (compared, equal_count) = compared.fold(
-            (0_usize, 0_usize),
-            |(compared, equal_count), (_, matches)| {
-                let is_same = matches.values().all(|is_equal| *is_equal);
-                (
-                    compared.saturating_add(1),
-                    equal_count.saturating_add(is_same.into()),
-                )
-            },
-        );
+        by_peer.retain(|peer, matches| is_listed(peer) && covers_whole_state(matches));
+        let compared = by_peer.len();
+        let is_same = |matches: &&DigestMatches| matches.values().all(|is_equal| *is_equal);
+        let equal_count = by_peer.values().filter(is_same).count();
         match core.agreement(nodes.len()) {
             // This node itself completes the majority.
             Stand::Sound if equal_count >= nodes.len() / 2 => return Ok(()),
             Stand::Outvoted => {
-                return Err(OrderRefusal::new(
-                    "still_differs",
-                    "its state still differs from that of a majority of the nodes",
-                    "replace the node (`tally cluster replace`)",
-                )
-                .into());
+                let what = "its state still differs from that of a majority of the nodes";
+                let advice = "replace the node (`tally cluster replace`)";
+                return Err(OrderRefusal::new("still_differs", what, advice).into());
             }
             Stand::Sound | Stand::InDoubt => {}
         }
         if Instant::now() >= deadline {
-            return Err(OrderRefusal::new(
-                "not_compared",
-                format!(
-                    "its state could be compared with {compared} of the {} other nodes, and {equal_count} of them have the same",
-                    nodes.len().saturating_sub(1),
-                ),
-                "start the other nodes, upgrade them to this release, and give the order again",
-            )
-            .into());
+            let peer_count = nodes.len().saturating_sub(1);
+            let what = format!(
+                "its state could be compared with {compared} of the {peer_count} other nodes, and {equal_count} of them have the same"
+            );
+            let advice =
+                "start the other nodes, upgrade them to this release, and give the order again";
+            return Err(OrderRefusal::new("not_compared", what, advice).into());
         }
         sleep(RETRY_PAUSE).await;
     }
@@ -120,7 +93,5 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
 
 /// Whether an exchange has compared the whole state, not only the part that follows from the leaves.
 fn covers_whole_state(matches: &DigestMatches) -> bool {
-    matches
-        .keys()
-        .any(|position| matches!(position, Place::Entry(_)))
+    matches.keys().any(|it| matches!(it, Place::Entry(_)))
 }

@@ -10,7 +10,7 @@ use merkle::TreeSize;
 use note::SignedCheckpoint;
 use replica::Role;
 use tokio::sync::Notify;
-use tokio::task::JoinSet;
+use tokio::task::{JoinError, JoinSet};
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::Core;
@@ -113,16 +113,11 @@ impl Transfers {
         let now = Instant::now();
         let size = checkpoint.checkpoint().size;
         // If a node is unreachable, the other could be the last survivor, so it gets every checkpoint at once.
-        let all_reached = peers
-            .iter()
-            .all(|(peer, _)| !self.unreachable.contains(peer));
+        let all_reached = peers.iter().all(|(id, _)| !self.unreachable.contains(id));
         for (peer, node) in peers {
             let has_completed = |size| is_small && core.completions.has_completed(&node.name, size);
-            if self
-                .grace_deadlines
-                .get(&peer)
-                .is_some_and(|(size, _)| has_completed(*size))
-            {
+            let grace = self.grace_deadlines.get(&peer);
+            if grace.is_some_and(|(size, _)| has_completed(*size)) {
                 self.grace_deadlines.remove(&peer);
             }
             match self.deliveries.get(&peer) {
@@ -134,10 +129,8 @@ impl Transfers {
                     let send_at = if has_completed(size) {
                         *since + IDLE_PAUSE
                     } else if is_small && core.completions.was_requested(size) {
-                        self.grace_deadlines
-                            .entry(peer)
-                            .or_insert((size, now + GRACE))
-                            .1
+                        let grace = self.grace_deadlines.entry(peer);
+                        grace.or_insert((size, now + GRACE)).1
                     } else if is_small
                         && all_reached
                         && !core.completions.has_callers(peer, core.uptime())
@@ -167,10 +160,7 @@ impl Transfers {
         due
     }
 
-    fn finish(
-        &mut self,
-        result: Result<(u64, Option<Arc<SignedCheckpoint>>), tokio::task::JoinError>,
-    ) {
+    fn finish(&mut self, result: Result<(u64, Option<Arc<SignedCheckpoint>>), JoinError>) {
         if let Ok((peer, newest)) = result {
             if newest.is_some() {
                 self.unreachable.remove(&peer);

@@ -267,17 +267,15 @@ impl Round {
             own_line: OwnLine::NotInRequests,
             replies: JoinSet::new(),
         };
-        let new_leaves = size
-            .get()
-            .saturating_sub(core.disk.checkpoints.newest_size().get());
+        let published = core.disk.checkpoints.newest_size();
+        let new_leaves = size.get().saturating_sub(published.get());
         let max_wait = if new_leaves <= MAX_PARALLEL_LEAVES && core.distance == 1 {
             Duration::ZERO
         } else {
             OWN_LINE_TIMEOUT
         };
-        round
-            .request_all(core, Asked { size, root }, max_wait)
-            .await;
+        let tree = Asked { size, root };
+        round.request_all(core, tree, max_wait).await;
         Some(round)
     }
 
@@ -328,17 +326,13 @@ impl Round {
                 self.add_reply(core, reply);
             }
         }
-        self.publish(core);
-        core.metrics.cosign_round.observe(self.start_time.elapsed());
-        Some(self)
-    }
-
-    fn publish(&self, core: &Arc<Core>) {
         if gossip::publish(core, &self.active, self.signed.clone()) {
             let checkpoint_size = self.signed.checkpoint().size.get();
             let lines = self.signed.lines().len();
             tracing::debug!(checkpoint_size, lines, "published");
         }
+        core.metrics.cosign_round.observe(self.start_time.elapsed());
+        Some(self)
     }
 
     /// Counts a reply. Returns true if it brought a valid line. An invalid line is never attached, because clients that

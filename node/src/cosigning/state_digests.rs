@@ -116,11 +116,8 @@ fn digests_at(
     } else {
         core.replica.side_digest_after(log_index)
     };
-    let to_bytes = |digest: Option<Hash>| {
-        digest.map_or_else(Bytes::new, |digest| {
-            Bytes::copy_from_slice(digest.as_bytes())
-        })
-    };
+    let to_bytes =
+        |digest: Option<Hash>| digest.map_or_else(Bytes::new, |it| it.as_bytes().to_vec().into());
     Ok(Digests {
         tree_size: position.tree_size,
         leaf_digest: to_bytes(leaf_digest),

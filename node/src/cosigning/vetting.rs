@@ -12,6 +12,7 @@ use note::SignedCheckpoint;
 use replica::rocks::RocksState;
 use store::StateDb;
 
+use crate::cosigning::heads::own_root;
 use crate::process::lock;
 
 /// The database that was checked last.
@@ -42,14 +43,8 @@ impl VettedDatabase {
             let Some(published) = published.map(SignedCheckpoint::checkpoint) else {
                 return Ok(());
             };
-            let view = View::new(tables);
-            let size = view.tree_size().map_err(|fault| fault.to_string())?;
-            let root = if published.size <= size {
-                view.root_at(published.size)
-                    .map_err(|fault| fault.to_string())?
-            } else {
-                None
-            };
+            let root =
+                own_root(&View::new(tables), published.size).map_err(|fault| fault.to_string())?;
             match root {
                 Some(root) if root != published.root => Err(format!(
                     "its root at size {} is not the published one",

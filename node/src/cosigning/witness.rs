@@ -10,6 +10,7 @@
 //! for it. Such a witness answers 422, or 409 without a useful size. (Earlier versions of the specification require 409
 //! if two roots of one size differ.) Operators must learn of this answer immediately.
 
+use std::error::Error;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -98,22 +99,21 @@ impl WitnessClient {
     /// Prepares the client of a witness. It sends nothing yet.
     pub(crate) fn new(witness: &config::Witness) -> Result<Self, StartError> {
         let file = witness.ca.clone().unwrap_or_default();
-        let ca_error = |reason: String| StartError::credential("witness authority", &file, &reason);
+        let ca_error =
+            |error: &dyn Error| StartError::credential("witness authority", &file, error);
         let mut client = reqwest::Client::builder()
             .timeout(REQUEST_TIMEOUT)
             .redirect(reqwest::redirect::Policy::none());
         if let Some(ca) = &witness.ca {
-            let pem = std::fs::read(ca).map_err(|error| ca_error(error.to_string()))?;
-            let ca_certificate = reqwest::Certificate::from_pem(&pem)
-                .map_err(|error| ca_error(error.to_string()))?;
+            let pem = std::fs::read(ca).map_err(|error| ca_error(&error))?;
+            let ca_certificate =
+                reqwest::Certificate::from_pem(&pem).map_err(|error| ca_error(&error))?;
             client = client.tls_certs_only([ca_certificate]);
         }
         Ok(Self {
             id: witness.id.clone(),
             url: format!("{}/add-checkpoint", witness.url.as_str()),
-            client: client
-                .build()
-                .map_err(|error| ca_error(error.to_string()))?,
+            client: client.build().map_err(|error| ca_error(&error))?,
             old_size: TreeSize::ZERO,
             signed: TreeSize::ZERO,
             backlog: Backlog::default(),
@@ -132,10 +132,8 @@ impl WitnessClient {
             status.mark_unchanged();
             let wait = match checkpoint {
                 Some(newest) if core.leads() => {
-                    match self
-                        .request_signature(&core, &self.next_checkpoint(&core, newest))
-                        .await
-                    {
+                    let next = self.next_checkpoint(&core, newest);
+                    match self.request_signature(&core, &next).await {
                         Ok(RequestResult::Signed) => {
                             (pause, was_behind, self.conflict) = (MIN_RETRY_PAUSE, false, false);
                             Some(SUCCESS_PAUSE)
@@ -350,9 +348,7 @@ fn conflict_size(status: StatusCode, body: &[u8], old: TreeSize) -> Result<TreeS
 /// The line of this key in a witness's answer, if the line is valid.
 fn parse_line(key: &VerifierKey, signed: &SignedCheckpoint, body: &[u8]) -> Option<SignatureLine> {
     let text = std::str::from_utf8(body).ok()?;
-    let mut lines = text
-        .lines()
-        .filter_map(|line| SignatureLine::parse(line).ok());
+    let mut lines = text.lines().filter_map(|it| SignatureLine::parse(it).ok());
     lines.find(|line| {
         key.claims(line) && key.verify_cosignature(signed.checkpoint(), line).is_some()
     })

@@ -18,7 +18,7 @@
 //! A directory that proves to be an old copy has lost records, too. It is shut out permanently and does not start
 //! again.
 
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 
 use merkle::Hash;
 use note::b64;
@@ -208,10 +208,10 @@ fn exclusion_error(reason: &str) -> StartError {
 
 /// Checks calls from peers: first whether this node takes part, then the caller's name.
 pub(crate) fn peer_check(
-    admitted: std::sync::Arc<AdmissionState>,
+    admitted: Arc<AdmissionState>,
     check_name: CertificateCheck,
 ) -> CertificateCheck {
-    std::sync::Arc::new(move |extensions, from| {
+    Arc::new(move |extensions, from| {
         if !admitted.is_admitted() {
             return Err(
                 "this node's data directory is new and was not admitted to the cluster".to_owned(),

@@ -59,10 +59,8 @@ pub(crate) fn open(
         cosigner: keys.cosigner.verifier().clone(),
     };
     // The cosigner's memory is written before the identity, so a directory with an owner always has one.
-    let files = (
-        directory.file("cosigner.state"),
-        directory.file("cosigning.stopped"),
-    );
+    let state_file = directory.file("cosigner.state");
+    let files = (state_file, directory.file("cosigning.stopped"));
     let cosigner = Cosigner::open(keys.cosigner, keys.origin, files, stored_identity.is_none())?;
     let identity = match stored_identity {
         Some(identity) => identity,
@@ -308,10 +306,8 @@ fn check_state(
     if size == TreeSize::ZERO {
         return Ok(());
     }
-    match ActiveManifests::default()
-        .at(&view, size)
-        .map_err(StartError::Unreadable)?
-    {
+    let active = ActiveManifests::default().at(&view, size);
+    match active.map_err(StartError::Unreadable)? {
         // A recovery was interrupted. The directory has this node's origin, but the leaves so far come from the
         // previous log, whose manifest has no line for this node.
         Some(active) if active.manifest.origin != whoami.origin => Ok(()),
@@ -329,9 +325,8 @@ struct LogMonitor {
 
 impl LogObserver for LogMonitor {
     fn group_written(&self, group: &store::Group) {
-        self.metrics
-            .log_fsync_duration
-            .observe(group.write_duration);
+        let duration = group.write_duration;
+        self.metrics.log_fsync_duration.observe(duration);
     }
 
     fn stopped(&self, reason: &str) {

@@ -63,9 +63,8 @@ pub(super) async fn propose(
     };
     if is_first {
         // On its own thread, consensus cannot begin before it has the whole batch.
-        core.replica
-            .runtime()
-            .spawn(propose_batch(Arc::clone(core)));
+        let consensus = core.replica.runtime();
+        consensus.spawn(propose_batch(Arc::clone(core)));
     }
     received.await.unwrap_or(Err(replica::Error::Unavailable {
         what: "the node is stopping",

@@ -68,6 +68,12 @@ pub(crate) enum RecordError {
     Stopped(String),
 }
 
+impl RecordError {
+    pub(crate) fn stopped(cause: impl std::fmt::Display) -> Self {
+        Self::Stopped(cause.to_string())
+    }
+}
+
 /// Brings a note to its outcome, and waits for its receipt for at most `max_wait`.
 pub(crate) fn submit<'a>(
     core: &'a Arc<Core>,
@@ -124,11 +130,8 @@ pub(crate) fn record<'a>(
             let what = "the log is being recovered".to_owned();
             return Err(RecordError::Unavailable { what, leader: None });
         }
-        let refusal_check =
-            core.read_here(|_, tables| ledger::premature(tables, command.note_bytes()));
-        if let Some(refusal) =
-            refusal_check.map_err(|fault| RecordError::Stopped(fault.to_string()))?
-        {
+        let refusal = core.read_here(|_, tables| ledger::premature(tables, command.note_bytes()));
+        if let Some(refusal) = refusal.map_err(RecordError::stopped)? {
             let head = None;
             return Ok(Outcome::Refused { refusal, head });
         }

@@ -56,15 +56,14 @@ pub(super) async fn record_checked(
         let screening = trace_span!(target: TARGET, "examine");
         let verdict =
             screening.in_scope(|| core.read_here(|_, tables| ledger::screen(tables, &command)));
-        let verdict = verdict.map_err(|fault| RecordError::Stopped(fault.to_string()))?;
-        (command, verdict)
+        (command, verdict.map_err(RecordError::stopped)?)
     };
     let authentic = verdict.is_none();
     if let Some(outcome) = verdict.filter(is_final) {
         return Ok(outcome);
     }
     let refused = core.read_here(|_, tables| lost_cards::refusal(tables, &command));
-    if let Some(refused) = refused.map_err(|fault| RecordError::Stopped(fault.to_string()))? {
+    if let Some(refused) = refused.map_err(RecordError::stopped)? {
         return Ok(refused);
     }
     let command = &command;
@@ -157,9 +156,8 @@ fn founding_level(
     let Some(requested) = requested else {
         return Ok(RuleLevel::FIRST);
     };
-    let has_begun = core.has_begun();
-    let has_begun = has_begun.map_err(|error| to_fatal(RecordError::Stopped(error.to_string())))?;
-    Ok(if has_begun {
+    let has_begun = core.has_begun().map_err(RecordError::stopped);
+    Ok(if has_begun.map_err(to_fatal)? {
         RuleLevel::FIRST
     } else {
         requested.min(RuleLevel::NEWEST)
@@ -172,14 +170,11 @@ pub(crate) fn check_open(core: &Core) -> Result<(), RecordError> {
     if core.disk.retired.is_retired() {
         return Err(RecordError::Retired);
     }
-    match core.recovering() {
-        Ok(false) => Ok(()),
-        Ok(true) => Err(RecordError::Unavailable {
-            what: "the log is being recovered".to_owned(),
-            leader: None,
-        }),
-        Err(error) => Err(RecordError::Stopped(error.to_string())),
+    if core.recovering().map_err(RecordError::stopped)? {
+        let what = "the log is being recovered".to_owned();
+        return Err(RecordError::Unavailable { what, leader: None });
     }
+    Ok(())
 }
 
 /// Checks a command against this node's state. Returns the command, with an outcome if the state does not accept it.
@@ -194,11 +189,9 @@ async fn screen_blocking(
         verdict.map(|verdict| (command, verdict))
     });
     let span = trace_span!(target: TARGET, "examine");
-    match screening.instrument(span).await {
-        Ok(Ok(verdict)) => Ok(verdict),
-        Ok(Err(fault)) => Err(RecordError::Stopped(fault.to_string())),
-        Err(_interrupted) => Err(RecordError::Stopped(ReadError::Interrupted.to_string())),
-    }
+    let screened = screening.instrument(span).await;
+    let screened = screened.map_err(|_interrupted| RecordError::stopped(ReadError::Interrupted))?;
+    screened.map_err(RecordError::stopped)
 }
 
 /// Handles a note that this node's state does not accept. The leader first makes sure that its state is current, then

@@ -26,6 +26,7 @@ type Waiters = BTreeMap<LeafIndex, Vec<oneshot::Sender<Bytes>>>;
 #[derive(Debug, Default)]
 pub(crate) struct AwaitedReceipts {
     waiting: Mutex<Waiters>,
+    /// Notified when a caller was added, because its leaf may already be covered.
     added: Notify,
     /// Each caller holds a clone from the arrival of its note to the answer.
     callers: Arc<()>,
@@ -44,11 +45,6 @@ impl AwaitedReceipts {
 
     fn waiting(&self) -> MutexGuard<'_, Waiters> {
         lock(&self.waiting)
-    }
-
-    /// Returns when a caller was added, because its leaf may already be covered.
-    async fn added(&self) {
-        self.added.notified().await;
     }
 
     /// Adds a caller that waits for the receipt of a leaf.
@@ -101,7 +97,7 @@ pub(crate) async fn deliver_receipts(core: Arc<Core>) {
         tokio::select! {
             changed = published.changed() => if changed.is_err() { return },
             changed = applied.changed() => if changed.is_err() { return },
-            () = core.awaited_receipts.added() => {}
+            () = core.awaited_receipts.added.notified() => {}
         }
     }
 }

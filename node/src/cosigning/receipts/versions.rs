@@ -15,6 +15,7 @@ use receipt::{Bundle, BundledManifest, Election, LeafKind, Manifest, Policy, Unv
 
 use crate::Core;
 use crate::cosigning::checkpoints::Grade;
+use crate::process::blocking;
 
 /// The number of checkpoints to search forwards from the version's leaf, and backwards from the newest one.
 const SEARCH_FORWARD: usize = 256;
@@ -99,10 +100,8 @@ pub(crate) async fn import_checkpoints(core: &Arc<Core>, bundle: &Bundle, electi
             continue;
         }
         let core = Arc::clone(core);
-        let insertion = crate::process::blocking::run(move || {
-            let result = core.disk.checkpoints.insert(signed, |_| Grade::Receipt);
-            result.map(drop)
-        });
+        let insertion =
+            blocking::run(move || core.disk.checkpoints.insert(signed, |_| Grade::Receipt));
         if let Ok(Err(error)) = insertion.await {
             tracing::warn!(%error, "a checkpoint from the bundle could not be saved");
         }
