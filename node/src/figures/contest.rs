@@ -40,17 +40,12 @@ pub(crate) fn choose_if_named(core: &Core, query: &str) -> Result<Option<Contest
 
 fn find_contest(rules: Option<&Rules>, query: &str) -> Result<Option<ContestId>, ContestError> {
     let parts = rules.into_iter().flat_map(Rules::parts);
-    let ids = parts.filter_map(Rules::contest).map(|contest| contest.id);
-    let by_name = rules
-        .and_then(|it| it.part_named(query)?.contest())
-        .map(|it| it.id);
-    let chosen = if query.is_empty() {
-        ids.clone().next()
-    } else {
-        by_name
-    };
-    if chosen.is_some() || query.is_empty() {
-        return Ok(chosen);
+    let mut ids = parts.filter_map(Rules::contest).map(|contest| contest.id);
+    if query.is_empty() {
+        return Ok(ids.next());
+    }
+    if let Some(contest) = rules.and_then(|it| it.part_named(query)?.contest()) {
+        return Ok(Some(contest.id));
     }
     let query = query.chars().take(MAX_ECHOED_ID);
     let query = query.flat_map(char::escape_debug).collect();

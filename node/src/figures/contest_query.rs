@@ -39,10 +39,8 @@ where
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let core = Arc::<Core>::from_ref(state);
-        Ok(Self(contest::choose_if_named(
-            &core,
-            &contest_param(parts)?,
-        )?))
+        let query = contest_param(parts)?;
+        Ok(Self(contest::choose_if_named(&core, &query)?))
     }
 }
 

@@ -29,10 +29,8 @@ pub(super) fn reports<T: Tables>(
             continue;
         };
         // After a recovery or a snapshot this node lacks the older checkpoints. Only the signer's time is left then.
-        let times = [
-            checkpoints.time_of(head.index),
-            claimed_time(view, head.index)?,
-        ];
+        let cosigned = checkpoints.time_of(head.index);
+        let times = [cosigned, claimed_time(view, head.index)?];
         if let Some(time) = times.into_iter().flatten().find(|time| *time < opens)
             && has_figures(view, &head)?
         {

@@ -41,9 +41,8 @@ pub(crate) struct EffectQuery {
 impl EffectQuery {
     pub(crate) fn parse(request: &GetEffectRequest) -> Result<Self, String> {
         let text = &request.text;
-        let leaf = (!text.is_empty())
-            .then(|| Leaf::parse_text(text))
-            .transpose();
+        let leaf = (!text.is_empty()).then(|| Leaf::parse_text(text));
+        let leaf = leaf.transpose();
         Ok(Self {
             leaf: leaf.map_err(|error| format!("this is not the text of an act: {error}"))?,
             with_named: request.with_named,
@@ -236,13 +235,8 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
         Some(_) => "certified",
     };
     let rules = view.shared_rules()?;
-    let keys = rules
-        .iter()
-        .flat_map(|rules| Role::of_rules(rules))
-        .map(|role| {
-            let keys = view.keys_of(role)?;
-            Ok((role.to_string(), count(keys.len())))
-        });
+    let roles = rules.iter().flat_map(|rules| Role::of_rules(rules));
+    let keys = roles.map(|role| Ok((role.to_string(), count(view.keys_of(role)?.len()))));
     Ok(NightState {
         units: count(units.len()),
         reported: count(reported.count()),

@@ -17,11 +17,10 @@ use ledger::{Fault, LeafChange, Tables, View};
 use merkle::LeafIndex;
 use telemetry::ExportFormat;
 
-use crate::config::Publisher;
 use crate::figures::Compressed;
 use crate::figures::contest::{self, ContestNames};
 use crate::figures::newest::ResponseCache;
-use crate::process::lock;
+use crate::process::{blocking, lock};
 use crate::{Core, ReadError};
 
 /// The largest number of leaves on one page of the feed. It is also the default.
@@ -104,17 +103,15 @@ impl ExportCache {
 
     /// The current publication of one contest, or of the whole election.
     async fn newest(&self, contest: Option<ContestId>) -> Result<Arc<ExportSet>, ExportError> {
+        let (core, cache) = (&self.core, &self.by_contest);
         let compute = async {
-            let read = self
-                .core
+            let read = core
                 .read_public(move |core, view| ExportSet::read(core, &view.of_contest(contest)));
             let export_set = read.await?.ok_or(ExportError::Undated)?;
             Ok((export_set.publication.log.size.get(), export_set))
         };
-        let size = self.core.applied_size().get();
-        self.by_contest
-            .get(contest, size, Duration::ZERO, compute)
-            .await
+        let size = core.applied_size().get();
+        cache.get(contest, size, Duration::ZERO, compute).await
     }
 
     /// The current publications from which the files of all contests are made. They are read from one state.
@@ -137,11 +134,8 @@ impl ExportCache {
             Ok::<_, ExportError>((size, exports.map(Arc::new).collect()))
         };
         let size = self.core.applied_size().get();
-        let exports = self
-            .all_contests
-            .get((), size, Duration::ZERO, compute)
-            .await?;
-        Ok(Vec::clone(&exports))
+        let exports = self.all_contests.get((), size, Duration::ZERO, compute);
+        Ok(Arc::unwrap_or_clone(exports.await?))
     }
 
     /// A file of an export set. It is written and checked when it is first requested.
@@ -155,16 +149,14 @@ impl ExportCache {
             return Ok(file);
         }
         let source = Arc::clone(export_set);
-        let writing = crate::process::blocking::run(move || {
-            format
-                .checked_with(&source.publication, &source.supplement)
-                .map(Compressed::new)
+        let writing = blocking::run(move || {
+            let bytes = format.checked_with(&source.publication, &source.supplement);
+            bytes.map(Compressed::new)
         });
         let written = writing.await.map_err(|_panicked| ReadError::Interrupted)?;
         let file = written.map_err(|fault| self.report_failure(format, fault))?;
         let file = file.map_err(|_| ExportError::WriteFailed)?;
-        let mut files = lock(&export_set.files);
-        files.insert(format, file.clone());
+        lock(&export_set.files).insert(format, file.clone());
         Ok(file)
     }
 
@@ -175,10 +167,9 @@ impl ExportCache {
         cursor: u64,
         limit: u64,
     ) -> Result<FeedPage, ExportError> {
-        let limit = if limit == 0 {
-            MAX_PAGE_LEAVES
-        } else {
-            limit.min(MAX_PAGE_LEAVES)
+        let limit = match limit {
+            0 => MAX_PAGE_LEAVES,
+            limit => limit.min(MAX_PAGE_LEAVES),
         };
         let export_set = self.newest(contest).await?;
         let size = export_set.publication.log.size.get();
@@ -188,12 +179,10 @@ impl ExportCache {
         let next = cursor.saturating_add(limit).min(size);
         let leaf_count = usize::try_from(next.saturating_sub(cursor)).unwrap_or(0);
         let from = LeafIndex::new(cursor);
-        let changes = self
-            .core
-            .read_public(move |_, view| {
-                filter_by_contest(view, contest, view.changes(from, leaf_count)?)
-            })
-            .await?;
+        let reading = self.core.read_public(move |_, view| {
+            filter_by_contest(view, contest, view.changes(from, leaf_count)?)
+        });
+        let changes = reading.await?;
         let publication = &export_set.publication;
         let logged = export::logged(&changes, &publication.roster);
         let page = Page::of(publication, &logged, from, LeafIndex::new(next));
@@ -207,10 +196,8 @@ impl ExportCache {
 
     /// Counts and logs a file that failed its check.
     fn report_failure(&self, format: Download, fault: DownloadFault) -> ExportError {
-        self.core
-            .metrics
-            .exports_failed
-            .increment(metric_label(format));
+        let label = metric_label(format);
+        self.core.metrics.exports_failed.increment(label);
         let (location, cell) = match &fault {
             DownloadFault::Data(fault) => (Some(fault.place.as_str()), Some(fault.cell.as_str())),
             DownloadFault::Press(_) => (None, None),
@@ -258,13 +245,12 @@ impl ExportSet {
     }
 
     fn cached_file(&self, format: Download) -> Option<Compressed> {
-        let files = lock(&self.files);
-        files.get(&format).cloned()
+        lock(&self.files).get(&format).cloned()
     }
 }
 
 fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publication>, Fault> {
-    let Some(active) = core.manifests.at(view, view.tree_size()?)? else {
+    let Some(active) = core.manifests.current(view)? else {
         return Ok(None);
     };
     let Some(generated) = Moment::from_unix(core.clock.seconds().get()) else {
@@ -273,34 +259,26 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
     let opens = || Moment::from_unix(active.manifest.opens.get()).map(Moment::day);
     let day = core.publisher.day.map(|day| day.0).or_else(opens);
     let Some(day) = day else { return Ok(None) };
-    let Publisher {
-        name,
-        abbreviation,
-        state,
-        day: _,
-        time_zone: _,
-    } = &core.publisher;
+    let publisher = &core.publisher;
     let or_default =
         |text: &Option<String>| text.clone().unwrap_or_else(|| core.whoami.election.clone());
     let issuer = Issuer {
-        name: or_default(name),
-        abbreviation: or_default(abbreviation),
-        state: match state {
+        name: or_default(&publisher.name),
+        abbreviation: or_default(&publisher.abbreviation),
+        state: match &publisher.state {
             Some(state) => state.clone(),
             None => view
                 .rules()?
                 .map_or_else(String::new, |it| it.title().to_owned()),
         },
     };
-    Publication::of(
-        view,
-        Edition {
-            issuer,
-            day,
-            generated,
-            build: format!("tally {}", crate::VERSION),
-        },
-    )
+    let edition = Edition {
+        issuer,
+        day,
+        generated,
+        build: format!("tally {}", crate::VERSION),
+    };
+    Publication::of(view, edition)
 }
 
 fn metric_label(format: Download) -> ExportFormat {

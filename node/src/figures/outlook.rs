@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Decision, Dispute, OpenKind, OpenReason, Outlook, OutlookArea, Prospect, Rival, Roster, Rules,
-    Standing, UnitId, UnitState,
+    Decision, Dispute, OpenKind, OpenReason, Outlook, OutlookArea, Rival, Roster, Rules, Standing,
+    UnitId, UnitState,
 };
 use export::{OpenPrecincts, Shown, Summary};
 use ledger::{Fault, Tables, UnitView, View};
@@ -55,14 +55,10 @@ pub(crate) fn read<T: Tables>(
         dispute: Dispute::Settled,
     });
     let prospects = open_units.prospects(&summary, units)?;
-    let areas = prospects.iter().map(
-        |Prospect {
-             outlook, outcome, ..
-         }| v1::ContestOutlook {
-            outcome_decided: outcome.map(|it| it == Decision::Decided),
-            ..encode_area(outlook, &summary, &roster, (filter, limit), &open_units)
-        },
-    );
+    let areas = prospects.iter().map(|it| v1::ContestOutlook {
+        outcome_decided: it.outcome.map(|outcome| outcome == Decision::Decided),
+        ..encode_area(&it.outlook, &summary, &roster, (filter, limit), &open_units)
+    });
     answer.contests = areas.collect();
     answer.outcomes.extend(summary::outcome(view, &summary)?);
     answer.contrary_records = contrary_records(view, &open_units, limit)?;
@@ -92,15 +88,13 @@ fn contrary_records<T: Tables>(
             records.extend(unit_records.filter(|it| it.settled_by.is_none()));
         }
     }
-    let records = records
-        .into_iter()
-        .take(limit)
-        .map(|it| v1::ContraryRecord {
-            unit: it.unit.id.to_string(),
-            name: it.unit.name,
-            leaf_index: it.leaf.get(),
-            description: it.kind.to_string(),
-        });
+    records.truncate(limit);
+    let records = records.into_iter().map(|it| v1::ContraryRecord {
+        unit: it.unit.id.to_string(),
+        name: it.unit.name,
+        leaf_index: it.leaf.get(),
+        description: it.kind.to_string(),
+    });
     Ok(records.collect())
 }
 
@@ -125,9 +119,8 @@ fn count_questions(
     }));
     let mut counts = BTreeMap::new();
     for (unit, kind) in kinds {
-        *counts
-            .entry(question_label(unit, kind, open_units).to_owned())
-            .or_default() += 1;
+        let label = question_label(unit, kind, open_units);
+        *counts.entry(label.to_owned()).or_default() += 1;
     }
     counts
 }
@@ -166,9 +159,19 @@ fn encode_area(
     let decimals = rules.award().map_or(0, |_| DECIMALS);
     let is_wanted = |kind| filter == QuestionFilter::All || kind == OpenKind::Held;
     let units = outlook.questions.iter();
-    let units = units
-        .filter(|question| is_wanted(question.kind))
-        .take(limit);
+    let units = units.filter(|it| is_wanted(it.kind)).take(limit);
+    let units = units.map(|question| {
+        let (id, pool) = (&question.unit, question.pool.as_ref());
+        let unit = roster.unit(id).or_else(|| open_units.unit(id));
+        v1::OpenUnit {
+            unit: id.to_string(),
+            name: unit.map(|unit| unit.name.clone()).unwrap_or_default(),
+            question: question_label(id, question.kind, open_units).to_owned(),
+            effect: question.effect.decimal(decimals),
+            pool: pool.map(ToString::to_string).unwrap_or_default(),
+        }
+    });
+    let rivals = outlook.rivals.iter().map(|it| encode_rival(it, decimals));
     let tied: Vec<String> = outlook.tied().iter().map(ToString::to_string).collect();
     let leader = tied.is_empty().then(|| outlook.leader.to_string());
     v1::ContestOutlook {
@@ -180,28 +183,8 @@ fn encode_area(
         leader: leader.unwrap_or_default(),
         tied,
         decided: outlook.decision == Decision::Decided,
-        rivals: outlook
-            .rivals
-            .iter()
-            .map(|it| encode_rival(it, decimals))
-            .collect(),
-        units: units
-            .map(|question| v1::OpenUnit {
-                unit: question.unit.to_string(),
-                name: roster
-                    .unit(&question.unit)
-                    .or_else(|| open_units.unit(&question.unit))
-                    .map(|unit| unit.name.clone())
-                    .unwrap_or_default(),
-                question: question_label(&question.unit, question.kind, open_units).to_owned(),
-                effect: question.effect.decimal(decimals),
-                pool: question
-                    .pool
-                    .as_ref()
-                    .map(ToString::to_string)
-                    .unwrap_or_default(),
-            })
-            .collect(),
+        rivals: rivals.collect(),
+        units: units.collect(),
         units_open: u64::try_from(outlook.questions.len()).unwrap_or(u64::MAX),
         units_unbounded: outlook.unbounded,
     }

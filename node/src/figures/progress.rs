@@ -55,7 +55,7 @@ impl Progress {
         core: &Core,
         view: &View<'_, T>,
     ) -> Result<u64, Fault> {
-        let active = core.manifests.at(view, view.tree_size()?)?;
+        let active = core.manifests.current(view)?;
         let (Some(active), None) = (active, view.closed()?) else {
             return Ok(0);
         };

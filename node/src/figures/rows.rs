@@ -15,12 +15,10 @@ pub(crate) fn encode_area(rules: &Rules, rows: &[ResultRow]) -> Vec<GroupResult>
 fn encode_row(rules: &Rules, row: &ResultRow) -> GroupResult {
     let form = rules.form();
     let group = row.group.as_ref();
+    let name = group.and_then(|group| rules.row_name(group));
     let mut result = GroupResult {
         group: group.map(ToString::to_string).unwrap_or_default(),
-        name: group
-            .and_then(|group| rules.row_name(group))
-            .unwrap_or_default()
-            .to_owned(),
+        name: name.unwrap_or_default().to_owned(),
         ..GroupResult::default()
     };
     let is_contest_row = rules.has_contests() && group.is_some_and(|id| rules.group(id).is_none());

@@ -30,19 +30,16 @@ pub(crate) fn read<T: Tables>(
         units = export::precincts(view, &night.roster)?;
         summary = Summary::of(view, visibility, &units)?;
     }
+    let encoded_summary = summary.as_ref().map(|it| summary::encode(view, it));
+    let encoded_summary = encoded_summary.transpose()?;
+    let withdrawn = view.withdrawn_groups()?;
+    let figures = night.as_ref().map(|night| encode(night, summary.as_ref()));
     let mut snapshot = ResultsSnapshot {
-        summary: summary
-            .as_ref()
-            .map(|it| summary::encode(view, it))
-            .transpose()?,
+        summary: encoded_summary,
         contest: current.id,
         contest_name: current.name,
         other_contests: others,
-        withdrawn: view
-            .withdrawn_groups()?
-            .iter()
-            .map(ToString::to_string)
-            .collect(),
+        withdrawn: withdrawn.iter().map(ToString::to_string).collect(),
         election: core.whoami.election.clone(),
         rehearsal: active.as_ref().is_some_and(|active| active.is_rehearsal()),
         tree_size: size.get(),
@@ -58,10 +55,7 @@ pub(crate) fn read<T: Tables>(
             }
             _ => Bytes::new(),
         },
-        ..night
-            .as_ref()
-            .map(|night| encode(night, summary.as_ref()))
-            .unwrap_or_default()
+        ..figures.unwrap_or_default()
     };
     if let Some(night) = night.as_ref().filter(|_| summary.is_some()) {
         count_doubtful(&mut snapshot, night, &units);
@@ -107,15 +101,19 @@ pub(crate) fn confirmed_ms_ago(core: &Core) -> u64 {
 
 /// The figures of a night as a message. With a summary it has the areas too.
 fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
+    let rules = &night.rules;
     let total = encode_area(night, ("", ""), Coverage::default(), None, |results| {
         Some(&results.statewide)
     });
-    let national = match summary.filter(|_| night.rules.delegation().is_some()) {
+    let national = match summary.filter(|_| rules.delegation().is_some()) {
         Some(summary) => summary.national(),
         None => night
             .on(Basis::Reported)
-            .and_then(|it| caucus::national(&night.rules, it)),
+            .and_then(|it| caucus::national(rules, it)),
     };
+    let national = national.as_ref();
+    let national_results = national.map(|it| encode_national(rules, it));
+    let first_results = rules.first_results().map(ToString::to_string);
     let mut snapshot = ResultsSnapshot {
         units_total: u64::try_from(night.roster.unit_count()).unwrap_or(u64::MAX),
         units_reported: night.counts.reported,
@@ -127,21 +125,12 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
         statewide: total.groups,
         recomputed: total.recomputed,
         verified: total.verified,
-        national: national
-            .as_ref()
-            .map(|it| encode_national(&night.rules, it))
-            .unwrap_or_default(),
-        national_open: night.rules.delegation().map(|rule| {
-            national
-                .as_ref()
-                .map_or_else(|| rule.total(), NationalDelegates::open)
-                .get()
+        national: national_results.unwrap_or_default(),
+        national_open: rules.delegation().map(|rule| {
+            let open = national.map_or_else(|| rule.total(), NationalDelegates::open);
+            open.get()
         }),
-        first_results: night
-            .rules
-            .first_results()
-            .map(ToString::to_string)
-            .unwrap_or_default(),
+        first_results: first_results.unwrap_or_default(),
         certification: night.certification.map(|certification| Certification {
             leaf_index: certification.by.get(),
             totals_leaf: certification.totals.get(),
@@ -157,7 +146,7 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
     let reported = units.filter(|unit| unit.row.report.head().is_some());
     let rows = reported.filter_map(|night_unit| {
         let unit = night.roster.unit(&night_unit.row.unit)?;
-        Some(unit::result(unit, night_unit, &night.rules))
+        Some(unit::result(unit, night_unit, rules))
     });
     snapshot.units.extend(rows);
     snapshot

@@ -13,12 +13,10 @@ pub(super) fn encode<T: Tables>(
     summary: &Summary,
 ) -> Result<v1::Summary, Fault> {
     let (rules, progress) = (summary.rules(), summary.progress());
+    let contest = rules.contest();
     Ok(v1::Summary {
         outcome: outcome(view, summary)?,
-        contest_name: rules
-            .contest()
-            .map(|it| it.name.clone())
-            .unwrap_or_default(),
+        contest_name: contest.map(|it| it.name.clone()).unwrap_or_default(),
         ranking: summary.ranking().map(|it| ranking(rules, &it)),
         official: summary.official().as_str().to_owned(),
         progress: Some(v1::Progress {
@@ -54,10 +52,8 @@ pub(super) fn ranking(rules: &Rules, ranking: &Ranking) -> v1::Ranking {
     let ids = |lines: &[Line]| lines.iter().map(|it| it.group.to_string()).collect();
     let (leaders, margin) = ranking.first();
     let units = ranking.being_checked().iter();
-    let seats = ranking
-        .lines()
-        .iter()
-        .filter(|_| !ranking.method().is_plain());
+    let has_seats = !ranking.method().is_plain();
+    let seats = ranking.lines().iter().filter(|_| has_seats);
     v1::Ranking {
         seats: seats.map(|it| it.seat.as_str().to_owned()).collect(),
         order: ids(ranking.lines()),

@@ -85,11 +85,7 @@ impl Timeline {
     /// How many units have reported lately, and in how many seconds. The period is ten minutes, or the time since the
     /// first report if that is shorter.
     pub(crate) fn recent_reports(&self, now: u64) -> (u64, u64) {
-        let mut reported = self
-            .moments
-            .iter()
-            .filter(|moment| moment.units_reported > 0);
-        let Some(first) = reported.next() else {
+        let Some(first) = self.moments.iter().find(|it| it.units_reported > 0) else {
             return (0, 0);
         };
         let from = now.saturating_sub(PACE_WINDOW_SECONDS).max(first.time);
@@ -221,9 +217,7 @@ impl Timeline {
                 return *moment;
             };
             let by_contest = self.contests.get(&moment.time);
-            let contest_moment = by_contest
-                .and_then(|by_contest| by_contest.get(&contest))
-                .copied();
+            let contest_moment = by_contest.and_then(|it| it.get(&contest)).copied();
             Moment {
                 time: moment.time,
                 ..contest_moment.unwrap_or_default()

@@ -47,14 +47,11 @@ fn read_more<T: Tables>(
     let (start, applied) = (timeline.size().get(), view.tree_size()?);
     while timeline.size().get().saturating_sub(start) < LEAVES_PER_READ {
         let next = LeafIndex::new(timeline.size().get());
-        let signed = core
-            .disk
-            .checkpoints
-            .covering(next)
-            .unwrap_or_else(|error| {
-                tracing::error!(%error, "the published checkpoints cannot be read");
-                None
-            });
+        let covering = core.disk.checkpoints.covering(next);
+        let signed = covering.unwrap_or_else(|error| {
+            tracing::error!(%error, "the published checkpoints cannot be read");
+            None
+        });
         // A checkpoint may arrive from a peer before this node has applied its last leaves.
         let Some(signed) = signed.filter(|signed| signed.checkpoint().size <= applied) else {
             return Ok(ControlFlow::Break(()));

@@ -13,7 +13,7 @@ use ledger::{
 use merkle::LeafIndex;
 use proto::v1;
 use receipt::Leaf;
-use receipt::leaf::{Answered, ClaimedCell};
+use receipt::leaf::Answered;
 
 use super::{contest, rows, unit};
 use crate::{Core, ReadError};
@@ -58,15 +58,12 @@ fn restrict<T: Tables>(
     // These findings name the units that have the same figures.
     let duplicates =
         [FindingCode::DuplicateRow, FindingCode::DuplicateHalf].map(FindingCode::as_str);
-    trace
-        .findings
-        .retain(|it| !duplicates.contains(&it.code.as_str()));
+    let findings = &mut trace.findings;
+    findings.retain(|it| !duplicates.contains(&it.code.as_str()));
     // The worth of a satellite follows from the attendance of its whole pool.
     if !trace.pool.is_empty() {
-        let rows = trace
-            .result
-            .iter_mut()
-            .flat_map(|it| it.groups.iter_mut().chain(&mut it.recomputed));
+        let result = trace.result.iter_mut();
+        let rows = result.flat_map(|it| it.groups.iter_mut().chain(&mut it.recomputed));
         let recounts = trace.counted_again.iter_mut().flat_map(|it| &mut it.groups);
         for row in rows.chain(recounts) {
             row.sde.clear();
@@ -149,16 +146,12 @@ fn build<T: Tables>(
 fn with_contests<T: Tables>(view: &View<'_, T>, unit: &Unit) -> Result<v1::UnitTrace, Fault> {
     let current = contest::ContestNames::read(view)?.current;
     let all_rules = view.of_contest(None).shared_rules()?;
-    let contests = all_rules
-        .iter()
-        .flat_map(|all_rules| all_rules.of_unit(unit).parts());
+    let parts = all_rules.iter().flat_map(|it| it.of_unit(unit).parts());
+    let contests = parts.filter_map(Rules::contest);
     Ok(v1::UnitTrace {
         contest: current.id,
         contest_name: current.name,
-        contests: contests
-            .filter_map(Rules::contest)
-            .map(contest::encode_name)
-            .collect(),
+        contests: contests.map(contest::encode_name).collect(),
         ..v1::UnitTrace::default()
     })
 }
@@ -190,12 +183,9 @@ fn encode_story(story: Story) -> v1::Story {
 fn findings<T: Tables>(view: &View<'_, T>, recorded: &UnitView) -> Result<Vec<v1::Finding>, Fault> {
     let compared = view.compared_findings(recorded)?;
     let encode = |unit_finding: &UnitFinding| {
-        encode_unit_finding(
-            unit_finding,
-            compared
-                .iter()
-                .find(|it| it.finding == unit_finding.finding),
-        )
+        let finding = &unit_finding.finding;
+        let comparison = compared.iter().find(|it| it.finding == *finding);
+        encode_unit_finding(unit_finding, comparison)
     };
     Ok(recorded.findings.iter().map(encode).collect())
 }
@@ -213,19 +203,16 @@ fn encode_unit_finding(
         before: it.head,
         after: it.other,
     });
+    let (state, settled_by) = match state {
+        FindingState::Open => ("open", None),
+        FindingState::Settled(leaf) => ("settled", Some(leaf.get())),
+        FindingState::Noted => ("noted", None),
+    };
     v1::Finding {
         units: units.map(ToString::to_string).collect(),
         differences: differences.collect(),
-        state: match state {
-            FindingState::Open => "open",
-            FindingState::Settled(_) => "settled",
-            FindingState::Noted => "noted",
-        }
-        .to_owned(),
-        settled_by: match state {
-            FindingState::Settled(leaf) => Some(leaf.get()),
-            FindingState::Open | FindingState::Noted => None,
-        },
+        state: state.to_owned(),
+        settled_by,
         ..encode_finding(finding)
     }
 }
@@ -266,12 +253,11 @@ fn other_reports<T: Tables>(
 ) -> Result<Vec<v1::Beside>, Fault> {
     let mut reports: Vec<v1::Beside> = rivals(recorded).collect();
     for attest in &recorded.attests {
-        let hash = view.leaf(attest.leaf)?.map(|leaf| merkle::leaf_hash(&leaf));
+        let leaf = view.leaf(attest.leaf)?;
+        let hash = leaf.map(|leaf| merkle::leaf_hash(&leaf).as_bytes().to_vec().into());
         reports.push(v1::Beside {
             leaf_index: attest.leaf.get(),
-            leaf_hash: hash
-                .map(|hash| hash.as_bytes().to_vec().into())
-                .unwrap_or_default(),
+            leaf_hash: hash.unwrap_or_default(),
             standing: match attest.standing {
                 AttestStanding::Waits => "attestation, nothing to compare with yet",
                 AttestStanding::Agrees => "attestation, agrees",
@@ -292,10 +278,11 @@ fn encode_dispute<T: Tables>(
     let note = view.leaf(dispute.leaf.index)?;
     let leaf = note.and_then(|bytes| Leaf::parse_entry(&bytes).ok());
     let (claims, reason) = match leaf {
-        Some((Leaf::Dispute(content), _)) => (
-            content.cells.iter().map(format_claim).collect(),
-            content.reason.to_string(),
-        ),
+        Some((Leaf::Dispute(content), _)) => {
+            let cells = content.cells.iter();
+            let claims = cells.map(|it| format!("{} {}", it.cell, it.claimed));
+            (claims.collect(), content.reason.to_string())
+        }
         Some(_) | None => (Vec::new(), String::new()),
     };
     Ok(v1::Dispute {
@@ -312,10 +299,6 @@ fn encode_dispute<T: Tables>(
         .to_owned(),
         answered_by: dispute.answer.map(|(leaf, _)| leaf.get()),
     })
-}
-
-fn format_claim(cell: &ClaimedCell) -> String {
-    format!("{} {}", cell.cell, cell.claimed)
 }
 
 fn encode_recount(count: &CountAgainView, recorded: &UnitView, values: &Worth) -> v1::CountedAgain {
@@ -347,15 +330,12 @@ fn trail_entry<T: Tables>(
         effects.push(format!("{} {scope}", change.kind));
     }
     let note = view.leaf(change.leaf.index)?.unwrap_or_default();
+    let signers = change.signers.iter().map(|it| it.name.to_string());
     Ok(v1::TrailEntry {
         leaf_index: change.leaf.index.get(),
         leaf_hash: change.leaf.hash.as_bytes().to_vec().into(),
         r#type: change.kind.to_string(),
-        signers: change
-            .signers
-            .iter()
-            .map(|signer| signer.name.to_string())
-            .collect(),
+        signers: signers.collect(),
         claimed_time: change.claimed.map_or(0, note::UnixSeconds::get),
         effects,
         note: note.into(),

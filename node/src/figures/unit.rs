@@ -13,6 +13,7 @@ use super::rows;
 pub(crate) fn result(unit: &Unit, night_unit: &NightUnit, rules: &Rules) -> UnitResult {
     let NightUnit { row, release, .. } = night_unit;
     let (head, rules) = (row.report.head(), rules.of_unit(unit));
+    let findings = night_unit.held_for.iter().map(ToString::to_string);
     let mut result = UnitResult {
         unit: unit.id.to_string(),
         name: unit.name.clone(),
@@ -20,11 +21,7 @@ pub(crate) fn result(unit: &Unit, night_unit: &NightUnit, rules: &Rules) -> Unit
         leaf_index: head.map_or(0, |head| head.leaf.get()),
         seq: head.map_or(0, |head| head.seq),
         rivals: u64::try_from(night_unit.rivals).unwrap_or(u64::MAX),
-        findings: night_unit
-            .held_for
-            .iter()
-            .map(ToString::to_string)
-            .collect(),
+        findings: findings.collect(),
         marks: row.marks.iter().map(ToString::to_string).collect(),
         released: *release == Release::Released,
         ..UnitResult::default()

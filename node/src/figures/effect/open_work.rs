@@ -69,11 +69,8 @@ impl<T: Tables> WarningList<'_, T> {
             doubtful_units.extend(names);
         }
         if !doubtful_units.is_empty() {
-            self.add_names(
-                Code::NoLeader,
-                Vec::from_iter(doubtful_units),
-                messages.join("; "),
-            );
+            let names = Vec::from_iter(doubtful_units);
+            self.add_names(Code::NoLeader, names, messages.join("; "));
         }
         let mut papers = PaperStates::default();
         papers.read(&self.view())?;
@@ -83,7 +80,7 @@ impl<T: Tables> WarningList<'_, T> {
             self.add_count(Code::PaperUnchecked, unchecked, text);
         } else {
             let text = "no paper sheet has been typed to check the reports";
-            self.warnings.push(warning(Code::NoPaper, text.to_owned()));
+            self.add(Code::NoPaper, text);
         }
         let withheld = self.before.reported.saturating_sub(self.before.published);
         let text = format!("precincts that are certified without being published: {withheld}");
@@ -98,9 +95,7 @@ impl<T: Tables> WarningList<'_, T> {
         let outcomes = Announcement::of_contests(&self.view(), Shown::Everything)?;
         let names = outcomes.iter().filter(|it| it.can_change).map(|it| {
             let contest = it.contest.and_then(|id| rules.part(id)?.contest());
-            contest
-                .map_or_else(|| rules.title(), |it| &it.name)
-                .to_owned()
+            contest.map_or_else(|| rules.title().to_owned(), |it| it.name.clone())
         });
         let text = "precincts that are missing or open can still change the outcome of";
         self.add_list(Code::OutcomesOpen, names.collect(), text);
@@ -151,26 +146,13 @@ impl<T: Tables> WarningList<'_, T> {
         let disputes = self.view().counts()?.disputed;
         let [calls, photographs] =
             [ItemKind::Call, ItemKind::Photo].map(|kind| count_open(&|it| it.kind == kind));
-        for (code, number, label) in [
-            (
-                Code::DecisionsWaiting,
-                decisions,
-                "decisions that wait for a second reviewer",
-            ),
-            (
-                Code::DisputesOpen,
-                disputes,
-                "precincts with an unanswered dispute",
-            ),
-            (Code::CallsOpen, calls, "open calls"),
-            (
-                Code::PhotographsOpen,
-                photographs,
-                "photographs that are not typed yet",
-            ),
-        ] {
-            self.add_count(code, number, format!("{label}: {number}"));
-        }
+        let text = format!("decisions that wait for a second reviewer: {decisions}");
+        self.add_count(Code::DecisionsWaiting, decisions, text);
+        let text = format!("precincts with an unanswered dispute: {disputes}");
+        self.add_count(Code::DisputesOpen, disputes, text);
+        self.add_count(Code::CallsOpen, calls, format!("open calls: {calls}"));
+        let text = format!("photographs that are not typed yet: {photographs}");
+        self.add_count(Code::PhotographsOpen, photographs, text);
         Ok(())
     }
 
@@ -179,9 +161,8 @@ impl<T: Tables> WarningList<'_, T> {
         let (view, roster) = (self.view(), self.view().shared_roster()?);
         let questions = view.open_questions()?.into_iter();
         let differing = questions.filter(|it| it.held_for.contains(&FindingCode::RivalDiffers));
-        let units = differing
-            .map(|it| it.unit.id)
-            .chain(view.uncounted_units()?);
+        let ids = differing.map(|it| it.unit.id);
+        let units = ids.chain(view.uncounted_units()?);
         let names = units.map(|id| scope_name(roster.as_deref(), &Scope::Unit(id)));
         Ok(names.collect())
     }

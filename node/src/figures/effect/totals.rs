@@ -33,9 +33,8 @@ pub(super) fn compare<B: Tables, A: Tables>(
     let summary_pair = summaries(Shown::Everything, before, after)?;
     effect.totals = changed_totals(&rules, [&old, &new], &summary_pair);
     let [old, new] = summary_pair;
-    let county = roster
-        .counties()
-        .find(|it| it.id.as_str() == unit.kind.area());
+    let area = unit.kind.area();
+    let county = roster.counties().find(|it| it.id.as_str() == area);
     for (old, new) in old.iter().zip(&new) {
         let contest = new.rules().contest();
         if contest.is_some_and(|it| rules.of_unit(unit).part(it.id).is_none()) {
@@ -48,9 +47,8 @@ pub(super) fn compare<B: Tables, A: Tables>(
             })
         });
         let leads = [statewide].into_iter().chain(in_county);
-        effect
-            .leads
-            .extend(leads.filter(|it| it.before != it.after));
+        let changed = leads.filter(|it| it.before != it.after);
+        effect.leads.extend(changed);
         effect.summaries.push(summary::encode(after, new)?);
     }
     Ok(())
@@ -111,13 +109,10 @@ fn lead_effect(
     let [mut before, mut after]: [Vec<String>; 2] = summaries.map(|summary| {
         let ranking = ranking(summary);
         let seated = ranking.iter().flat_map(|it| {
-            it.seated()
-                .into_iter()
-                .map(move |line| (line, seat_suffix(it, line)))
+            let lines = it.seated().into_iter();
+            lines.map(move |line| full_name(rules, summary, line) + seat_suffix(it, line))
         });
-        seated
-            .map(|(line, suffix)| full_name(rules, summary, line) + suffix)
-            .collect()
+        seated.collect()
     });
     let has_seats = summaries.iter().any(|it| it.rules().method().seats() > 1);
     if has_seats && before != after && area.is_empty() {
@@ -162,10 +157,8 @@ fn changed_totals(
                 let mut rows = results.statewide.iter();
                 let row = rows.find(|row| row.group.as_ref() == Some(&group.id));
                 let total = row.map_or_else(Sde::zero, |row| row.sde.clone());
-                (
-                    total.decimal(decimals),
-                    national.get(&group.id).copied().unwrap_or(0),
-                )
+                let delegates = national.get(&group.id).copied().unwrap_or(0);
+                (total.decimal(decimals), delegates)
             });
         (before != after || national_before != national_after).then(|| TotalEffect {
             name: group.name.clone(),
@@ -183,16 +176,12 @@ fn delegates_of(contests: &[Summary]) -> BTreeMap<GroupId, u64> {
     let mut all = BTreeMap::new();
     for summary in contests {
         let contest = summary.rules();
-        if let Some(national) = summary
-            .results()
-            .and_then(|it| caucus::national(contest, it))
+        if let Some(results) = summary.results()
+            && let Some(national) = caucus::national(contest, results)
         {
-            all.extend(
-                contest
-                    .groups()
-                    .iter()
-                    .map(|it| (contest.whole_group(&it.id), national.of(&it.id).get())),
-            );
+            for group in contest.groups() {
+                all.insert(contest.whole_group(&group.id), national.of(&group.id).get());
+            }
         }
     }
     all

@@ -67,10 +67,8 @@ impl<T: Tables> WarningList<'_, T> {
         let codes = self.details.held_for.iter().filter(|code| !is_own(code));
         let codes: Vec<String> = codes.map(ToString::to_string).collect();
         if !codes.is_empty() {
-            let text = format!(
-                "the precinct is under review afterwards: {}",
-                codes.join(", ")
-            );
+            let list = codes.join(", ");
+            let text = format!("the precinct is under review afterwards: {list}");
             self.add_names(Code::UnderReviewFor, codes, text);
         }
     }
@@ -191,12 +189,9 @@ impl<T: Tables> WarningList<'_, T> {
             let text =
                 "This ends the embargo. Every report becomes public and cannot be hidden again.";
             self.add_names(Code::EndsEmbargo, self.remaining_scopes(), text);
-            let planned = view.embargo()?;
-            let time = planned
-                .as_ref()
-                .and_then(Moment::of_local)
-                .map(Moment::unix);
-            if let Some((planned, time)) = planned.zip(time).filter(|it| self.node.now.get() < it.1)
+            if let Some(planned) = view.embargo()?
+                && let Some(time) = Moment::of_local(&planned).map(Moment::unix)
+                && self.node.now.get() < time
             {
                 let text = format!("the release is planned for {planned}");
                 self.warnings.push(Warning {
@@ -222,15 +217,11 @@ impl<T: Tables> WarningList<'_, T> {
         if !effect.broken_rules.is_empty() {
             let rules = effect.broken_rules.join("; ");
             let text = format!("the new figures break a rule: {rules}");
+            let findings = self.details.broken_rules.iter();
             self.warnings.push(Warning {
                 count: super::count(effect.broken_rules.len()),
                 names: effect.broken_rules.clone(),
-                findings: self
-                    .details
-                    .broken_rules
-                    .iter()
-                    .map(trace::encode_finding)
-                    .collect(),
+                findings: findings.map(trace::encode_finding).collect(),
                 ..warning(Code::BreaksRule, text)
             });
         }
@@ -342,10 +333,9 @@ fn has_test_votes<T: Tables>(
     certified: &CertifiedTotals,
 ) -> Result<bool, Fault> {
     let entry = view.leaf(certified.index)?.unwrap_or_default();
-    let (Ok((Leaf::Totals(totals), _)), Some(counted)) = (
-        Leaf::parse_entry(&entry),
-        view.counted_results(Basis::Reported)?,
-    ) else {
+    let counted = view.counted_results(Basis::Reported)?;
+    let (Ok((Leaf::Totals(totals), _)), Some(counted)) = (Leaf::parse_entry(&entry), counted)
+    else {
         return Ok(false);
     };
     Ok(totals.rows.iter().any(|row| {
