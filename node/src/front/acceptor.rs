@@ -42,19 +42,15 @@ impl<S: Send + 'static> Accept<TcpStream, S> for Acceptor {
     type Future = BoxFuture<'static, io::Result<(Self::Stream, Self::Service)>>;
 
     fn accept(&self, mut stream: TcpStream, service: S) -> Self::Future {
-        let Self {
-            connections,
-            identity,
-            proxies,
-        } = self.clone();
+        let acceptor = self.clone();
         Box::pin(async move {
-            let caller = proxy::caller(&proxies, &mut stream).await?;
-            let stream = GuardedStream::admit(&connections, stream, caller.address())?;
+            let caller = proxy::caller(&acceptor.proxies, &mut stream).await?;
+            let stream = GuardedStream::admit(&acceptor.connections, stream, caller.address())?;
             let connection = Arc::clone(stream.connection());
-            let stream = match identity {
+            let stream = match &acceptor.identity {
                 None => Either::Right(stream),
                 Some(identity) => {
-                    Either::Left(handshake(&identity, stream, HANDSHAKE_TIMEOUT).await?)
+                    Either::Left(handshake(identity, stream, HANDSHAKE_TIMEOUT).await?)
                 }
             };
             let service = Extension(connection).layer(Extension(caller).layer(service));

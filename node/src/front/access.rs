@@ -60,11 +60,8 @@ impl Access {
 
     /// The access that admission has given a gRPC call.
     pub(crate) fn from_grpc<T>(request: &tonic::Request<T>) -> Result<Self, CallError> {
-        request
-            .extensions()
-            .get()
-            .cloned()
-            .ok_or(CallError::Unreadable)
+        let access = request.extensions().get().cloned();
+        access.ok_or(CallError::Unreadable)
     }
 
     /// The same caller's access now.
@@ -134,10 +131,8 @@ impl Access {
     pub(crate) fn check_leaf(&self, core: &Core, index: LeafIndex) -> Result<(), CallError> {
         let is_readable =
             core.read_here(|_, tables| View::new(tables).may_read(self.reach(), index));
-        self.refuse_unless(
-            is_readable.map_err(|_fault| CallError::Unreadable)?,
-            Some(index),
-        )
+        let is_readable = is_readable.map_err(|_fault| CallError::Unreadable)?;
+        self.refuse_unless(is_readable, Some(index))
     }
 
     fn refuse_unless(&self, is_allowed: bool, leaf: Option<LeafIndex>) -> Result<(), CallError> {
@@ -197,20 +192,17 @@ impl Credential {
                 };
                 // One supervisor can admit a person. Only two registrars can let her read.
                 let key = work.key_status(&core.whoami.election, person.number)?;
-                Ok(
-                    if key == KeyStatus::InForce && person.role != Role::Mailbox {
-                        Reach::Everything
-                    } else {
-                        Reach::Nothing
-                    },
-                )
+                if key == KeyStatus::InForce && person.role != Role::Mailbox {
+                    Ok(Reach::Everything)
+                } else {
+                    Ok(Reach::Nothing)
+                }
             }
             Self::Request(source, note) => {
                 let reach = View::new(tables).reach_of(note, core.clock.seconds())?;
                 if let (None, Some(line)) = (&reach, note.signatures().first()) {
-                    core.admission
-                        .reputation
-                        .record_failure(*source, line.id, Instant::now());
+                    let reputation = &core.admission.reputation;
+                    reputation.record_failure(*source, line.id, Instant::now());
                 }
                 Ok(reach.unwrap_or(Reach::Nothing))
             }

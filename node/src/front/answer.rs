@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use axum::body::Bytes;
-use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde::Serialize;
 
@@ -78,12 +78,10 @@ impl TaggedContent {
     ) -> Response {
         let tag = HeaderValue::try_from(format!("\"{}\"", self.tag.to_hex()));
         let tag = tag.unwrap_or_else(|_| HeaderValue::from_static("\"\""));
+        let cache_control = HeaderValue::from_static(self.cache_control);
         let cache_headers = [
             (header::ETAG, tag.clone()),
-            (
-                header::CACHE_CONTROL,
-                HeaderValue::from_static(self.cache_control),
-            ),
+            (header::CACHE_CONTROL, cache_control),
             (header::VARY, HeaderValue::from_static("accept-encoding")),
         ];
         if headers.get(header::IF_NONE_MATCH) == Some(&tag) {
@@ -91,25 +89,24 @@ impl TaggedContent {
         }
         let (encoding, bytes) = body();
         let encoding = encoding.map(|encoding| [(header::CONTENT_ENCODING, encoding)]);
-        (
-            cache_headers,
-            encoding,
-            answer(self.content_type, self.cache_control, bytes),
-        )
-            .into_response()
+        let content = answer(self.content_type, self.cache_control, bytes);
+        (cache_headers, encoding, content).into_response()
     }
 }
 
 /// Whether the client accepts this encoding.
 pub(crate) fn accepts_encoding(headers: &HeaderMap, encoding: &str) -> bool {
-    let accepted = headers.get_all(header::ACCEPT_ENCODING).iter();
-    let accepted = accepted.filter_map(|accepted| accepted.to_str().ok());
-    accepted
-        .flat_map(|accepted| accepted.split(','))
-        .any(|entry| {
-            let name = entry.split(';').next().unwrap_or_default();
-            name.trim().eq_ignore_ascii_case(encoding) && weight(entry) > 0
-        })
+    list_entries(headers, header::ACCEPT_ENCODING).any(|entry| {
+        let name = entry.split(';').next().unwrap_or_default();
+        name.trim().eq_ignore_ascii_case(encoding) && weight(entry) > 0
+    })
+}
+
+/// The comma-separated entries of all headers of this name.
+fn list_entries(headers: &HeaderMap, name: HeaderName) -> impl Iterator<Item = &str> {
+    let values = headers.get_all(name).into_iter();
+    let values = values.filter_map(|value| value.to_str().ok());
+    values.flat_map(|value| value.split(','))
 }
 
 /// The requested form of a receipt.
@@ -124,11 +121,7 @@ pub(crate) enum Format {
 impl Format {
     /// The form of a receipt that the caller prefers. If it prefers both equally, the first one in the header wins.
     pub(crate) fn from_accept(headers: &HeaderMap) -> Self {
-        headers
-            .get_all(header::ACCEPT)
-            .iter()
-            .filter_map(|accept| accept.to_str().ok())
-            .flat_map(|accept| accept.split(','))
+        list_entries(headers, header::ACCEPT)
             .filter_map(|range| match media_type(range).as_str() {
                 JSON => Some((Self::Json, weight(range))),
                 "text/plain" => Some((Self::File, weight(range))),

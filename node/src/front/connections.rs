@@ -148,12 +148,9 @@ impl Connections {
     /// Closes connections that have been idle for too long or do not take their responses.
     pub(crate) fn sweep(&self, now: Instant) {
         let mut table = lock(&self.table);
-        let expired: Vec<u64> = table
-            .connections
-            .iter()
-            .filter(|(_, connection)| connection.is_expired(&self.limits, now))
-            .map(|(id, _)| *id)
-            .collect();
+        let connections = table.connections.values();
+        let expired = connections.filter(|it| it.is_expired(&self.limits, now));
+        let expired: Vec<u64> = expired.map(|it| it.id).collect();
         for id in expired {
             table.close(id);
         }
@@ -164,9 +161,8 @@ impl ConnectionTable {
     /// Closes the connection that has been idle longest. If one source has too many connections, only that source's
     /// connections are considered.
     fn close_idlest(&mut self, only_source: Option<Source>) -> Result<(), Full> {
-        let idle = self
-            .connections
-            .values()
+        let connections = self.connections.values();
+        let idle = connections
             .filter(|connection| only_source.is_none_or(|source| connection.source == source))
             .filter_map(|connection| Some((connection.idle_since()?, connection.id)));
         let (_, id) = idle.min().ok_or(Full)?;
@@ -235,10 +231,8 @@ impl Connection {
             }
         } else {
             let calls = activity.calls.values();
-            let mut deadlines = calls
-                .flat_map(|call| [call.response, call.next_chunk])
-                .flatten();
-            deadlines.any(|deadline| deadline <= now)
+            let deadlines = calls.flat_map(|call| [call.response, call.next_chunk]);
+            deadlines.flatten().any(|deadline| deadline <= now)
         }
     }
 }

@@ -25,10 +25,8 @@ pub(super) fn trusted_origin(
     let is_page = |page: &String| is_origin(page.trim_end_matches('/'));
     // Browsers omit the default port.
     let is_node = |node: String| {
-        is_origin(&format!(
-            "https://{}",
-            node.strip_suffix(":443").unwrap_or(&node)
-        ))
+        let address = node.strip_suffix(":443").unwrap_or(&node);
+        is_origin(&format!("https://{address}"))
     };
     let is_known = pages.iter().any(is_page) || nodes().into_iter().any(is_node);
     is_known.then(|| origin.clone())
@@ -44,10 +42,8 @@ pub(super) fn preflight_response(
     let headers = response.headers_mut();
     let value = HeaderValue::from_static;
     headers.insert(header::ACCESS_CONTROL_ALLOW_METHODS, value("GET, POST"));
-    headers.insert(
-        header::ACCESS_CONTROL_ALLOW_HEADERS,
-        value("accept, authorization, content-type"),
-    );
+    let allowed_headers = value("accept, authorization, content-type");
+    headers.insert(header::ACCESS_CONTROL_ALLOW_HEADERS, allowed_headers);
     headers.insert(header::ACCESS_CONTROL_MAX_AGE, PREFLIGHT_MAX_AGE);
     allow_origin(origin, headers);
     Some(response)

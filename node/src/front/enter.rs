@@ -20,6 +20,7 @@ use tracing::{Instrument as _, trace_span};
 
 use super::access::Access;
 use super::connections::Connection;
+use super::cross_origin::{self, EXPOSED_HEADERS};
 use super::origin::is_own_page;
 use super::policy::{
     ARRIVAL_TIMEOUT, Carrier, Class, Disclosure, OPERATIONS, Policies, Policy, RequestBody, UNKNOWN,
@@ -28,7 +29,7 @@ use super::problem::Problem;
 use super::request_id::REQUEST_ID;
 use super::response_body::ResponseBody;
 use super::source::Source;
-use super::{CallError, Claim, Permit, claim, cross_origin};
+use super::{CallError, Claim, Permit, claim};
 use crate::Core;
 use crate::identity::tls::TlsIdentity;
 
@@ -93,10 +94,7 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     // errors, and do not guess its type.
     let nosniff = HeaderValue::from_static("nosniff");
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, nosniff);
-    headers.append(
-        header::ACCESS_CONTROL_EXPOSE_HEADERS,
-        cross_origin::EXPOSED_HEADERS,
-    );
+    headers.append(header::ACCESS_CONTROL_EXPOSE_HEADERS, EXPOSED_HEADERS);
     if policy.any_origin {
         let any_origin = HeaderValue::from_static("*");
         headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, any_origin);
@@ -126,9 +124,8 @@ async fn call_service(
     }
     if access.is_some_and(|it| it.is_private()) {
         let private = HeaderValue::from_static("private, no-store");
-        response
-            .headers_mut()
-            .insert(header::CACHE_CONTROL, private);
+        let headers = response.headers_mut();
+        headers.insert(header::CACHE_CONTROL, private);
     }
     Ok(response)
 }

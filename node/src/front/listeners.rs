@@ -123,12 +123,8 @@ impl Port {
         identity: Option<TlsIdentity>,
     ) -> Self {
         let kind = PortKind::Operations(Arc::clone(core));
-        let mut port = Self::new(
-            listener,
-            MAX_OPERATIONS_CONNECTIONS,
-            MAX_OPERATIONS_CONNECTIONS,
-            kind,
-        );
+        let limit = MAX_OPERATIONS_CONNECTIONS;
+        let mut port = Self::new(listener, limit, limit, kind);
         port.acceptor.identity = identity;
         port
     }

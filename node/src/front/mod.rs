@@ -172,19 +172,14 @@ pub(crate) struct Admission {
 impl Admission {
     pub(crate) fn new(limits: Limits, metrics: Arc<Metrics>) -> Self {
         let seven_eighths = |all: usize| all.saturating_sub(all.div_euclid(8)).max(1);
+        let (submissions, strangers) = (limits.submissions_in_flight, limits.strangers_in_flight);
         Self {
             // Bodies of up to 16 KiB. This is more than all notes in progress.
             small_bodies: Permits::half_each(4_096),
             image_bodies: Permits::half_each(512),
             large_bodies: Permits::half_each(8),
-            submissions: Permits::new(
-                limits.submissions_in_flight,
-                seven_eighths(limits.submissions_in_flight),
-            ),
-            strangers: Permits::new(
-                limits.strangers_in_flight,
-                limits.strangers_in_flight.div_euclid(8).max(1),
-            ),
+            submissions: Permits::new(submissions, seven_eighths(submissions)),
+            strangers: Permits::new(strangers, strangers.div_euclid(8).max(1)),
             stranger_rate: RateLimit::new(quota(20, 40), quota(200, 200)),
             stranger_checks: Arc::new(Semaphore::new(MAX_STRANGER_CHECKS)),
             pages: Permits::half_each(512),
@@ -333,17 +328,15 @@ impl Admission {
 
     /// Records whether a note was signed by the key that it names.
     pub(crate) fn record_auth(&self, caller: &Caller, authentic: bool) {
-        let now = Instant::now();
-        match (authentic, caller.claim) {
-            (true, Claim::Key(key)) => {
-                self.reputation
-                    .record_authentic(caller.source, Some(key), now);
-            }
-            (true, Claim::Nothing | Claim::Secret) => {
-                self.reputation.record_authentic(caller.source, None, now);
-            }
-            (false, Claim::Key(key)) => self.reputation.record_failure(caller.source, key, now),
-            (false, Claim::Nothing | Claim::Secret) => {}
+        let (source, now) = (caller.source, Instant::now());
+        let key = match caller.claim {
+            Claim::Key(key) => Some(key),
+            Claim::Nothing | Claim::Secret => None,
+        };
+        if authentic {
+            self.reputation.record_authentic(source, key, now);
+        } else if let Some(key) = key {
+            self.reputation.record_failure(source, key, now);
         }
     }
 
@@ -389,11 +382,8 @@ impl Admission {
 
     /// Whether the disk has space for photographs in addition to the reports that will still come.
     pub(crate) fn has_image_space(&self) -> bool {
-        let Limits {
-            free_bytes_floor: floor,
-            free_bytes_for_reports: reserve,
-            ..
-        } = self.limits;
+        let floor = self.limits.free_bytes_floor;
+        let reserve = self.limits.free_bytes_for_reports;
         self.free_bytes.load(Ordering::Relaxed) >= floor.saturating_add(reserve)
     }
 
@@ -418,10 +408,8 @@ impl Admission {
         permit: Result<Permit, RejectReason>,
     ) -> Result<Permit, RejectReason> {
         permit.inspect_err(|reason| {
-            let lane = telemetry::Label::as_str(lane);
-            self.metrics
-                .admission_rejected
-                .increment_with(lane, *reason);
+            let rejected = &self.metrics.admission_rejected;
+            rejected.increment_with(telemetry::Label::as_str(lane), *reason);
         })
     }
 }

@@ -23,10 +23,8 @@ pub(crate) fn check(desks: &Desks, extensions: &Extensions) -> Result<(), Outsid
     // If the address of a connection is unknown, the call counts as this machine's own.
     let localhost = IpAddr::V4(Ipv4Addr::LOCALHOST);
     let address = connection.map_or(localhost, |connection| connection.address);
-    let lacks_proxy_header = matches!(
-        extensions.get::<ConnectionOrigin>(),
-        Some(ConnectionOrigin::ProxyMachine(_))
-    );
+    let origin = extensions.get::<ConnectionOrigin>();
+    let lacks_proxy_header = matches!(origin, Some(ConnectionOrigin::ProxyMachine(_)));
     match &desks.networks {
         Some(networks) if lacks_proxy_header || !networks.contains(address) => {
             Err(OutsideAddress(address))

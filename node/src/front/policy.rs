@@ -237,30 +237,15 @@ pub(super) const UNKNOWN: Policy = PROBE.no_figures();
 /// The methods of gRPC.
 pub(crate) const METHODS: [(&str, Policy); 27] = [
     ("/tally.v1.Submissions/Submit", NOTE.no_figures()),
-    (
-        "/tally.v1.Receipts/GetReceipt",
-        REPORT.disclosing(Disclosure::OneUnit),
-    ),
-    (
-        "/tally.v1.Results/GetResults",
-        RESULTS.disclosing(Disclosure::Released),
-    ),
-    (
-        "/tally.v1.Results/WatchResults",
-        WATCH.disclosing(Disclosure::Released),
-    ),
+    ("/tally.v1.Receipts/GetReceipt", REPORT.one_unit()),
+    ("/tally.v1.Results/GetResults", RESULTS.released()),
+    ("/tally.v1.Results/WatchResults", WATCH.released()),
     ("/tally.v1.Results/GetOutlook", RESULTS),
     ("/tally.v1.Exports/GetExport", RESULTS),
     ("/tally.v1.Exports/GetFeed", RESULTS),
     ("/tally.v1.Canvass/GetCanvass", RESULTS),
-    (
-        "/tally.v1.Effects/GetEffect",
-        RESULTS.disclosing(Disclosure::Released),
-    ),
-    (
-        "/tally.v1.Trace/GetUnit",
-        RESULTS.disclosing(Disclosure::OneUnit),
-    ),
+    ("/tally.v1.Effects/GetEffect", RESULTS.released()),
+    ("/tally.v1.Trace/GetUnit", RESULTS.one_unit()),
     ("/tally.v1.Transparency/GetCheckpoint", READ.no_figures()),
     ("/tally.v1.Transparency/GetEntries", READ),
     (
@@ -317,7 +302,17 @@ impl Policy {
         self.disclosing(Disclosure::NoFigures)
     }
 
-    pub(crate) const fn disclosing(self, disclosure: Disclosure) -> Self {
+    /// The same rules for a call that shows [`Disclosure::Released`].
+    pub(crate) const fn released(self) -> Self {
+        self.disclosing(Disclosure::Released)
+    }
+
+    /// The same rules for a call that shows [`Disclosure::OneUnit`].
+    pub(crate) const fn one_unit(self) -> Self {
+        self.disclosing(Disclosure::OneUnit)
+    }
+
+    const fn disclosing(self, disclosure: Disclosure) -> Self {
         Self { disclosure, ..self }
     }
 

@@ -90,10 +90,7 @@ impl IntoResponse for Problem {
         ) {
             headers.insert(header::RETRY_AFTER, RETRY_SECONDS);
         }
-        if let Some(leader) = self
-            .leader
-            .and_then(|leader| HeaderValue::try_from(leader).ok())
-        {
+        if let Some(Ok(leader)) = self.leader.map(HeaderValue::try_from) {
             headers.insert(LEADER, leader);
         }
         if let Some(notice) = self.embargo {
@@ -109,19 +106,16 @@ impl IntoResponse for Problem {
 
 impl From<RejectReason> for Problem {
     fn from(reason: RejectReason) -> Self {
+        let too_many = |message| Self::new(StatusCode::TOO_MANY_REQUESTS, message);
         match reason {
-            RejectReason::InFlight => Self::new(
-                StatusCode::TOO_MANY_REQUESTS,
-                "too many calls are in progress; try again in a moment",
-            ),
-            RejectReason::Share => Self::new(
-                StatusCode::TOO_MANY_REQUESTS,
-                "your address has too many calls in progress; try again in a moment",
-            ),
-            RejectReason::Rate => Self::new(
-                StatusCode::TOO_MANY_REQUESTS,
-                "too many requests without a known key, card or session; try again in a \
-                 moment",
+            RejectReason::InFlight => {
+                too_many("too many calls are in progress; try again in a moment")
+            }
+            RejectReason::Share => {
+                too_many("your address has too many calls in progress; try again in a moment")
+            }
+            RejectReason::Rate => too_many(
+                "too many requests without a known key, card or session; try again in a moment",
             ),
             RejectReason::Backlog => {
                 Self::unavailable("this node is catching up; send the same request to another node")

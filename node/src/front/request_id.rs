@@ -29,9 +29,8 @@ impl RequestIds {
 
     /// The id from the call, if a proxy has set one, or a new id.
     pub(crate) fn get_or_create(&self, headers: &HeaderMap) -> HeaderValue {
-        let from_proxy = headers
-            .get(REQUEST_ID)
-            .filter(|id| is_valid_id(id.as_bytes()));
+        let id = headers.get(REQUEST_ID);
+        let from_proxy = id.filter(|id| is_valid_id(id.as_bytes()));
         from_proxy.cloned().unwrap_or_else(|| self.create())
     }
 

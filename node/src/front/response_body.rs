@@ -56,13 +56,12 @@ impl ResponseBody {
     ) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
         if self.unsent.is_empty() {
             let frame = ready!(Pin::new(&mut self.body).poll_frame(context));
-            let data = match frame.map(|frame| frame.map(Frame::into_data)) {
+            self.unsent = match frame.map(|frame| frame.map(Frame::into_data)) {
                 None => return Poll::Ready(None),
                 Some(Err(error)) => return Poll::Ready(Some(Err(error))),
                 Some(Ok(Err(other))) => return Poll::Ready(Some(Ok(other))),
                 Some(Ok(Ok(data))) => data,
             };
-            self.unsent = data;
         }
         let chunk = self.unsent.len().min(CHUNK_BYTES);
         let chunk = self.unsent.split_to(chunk);

@@ -45,10 +45,8 @@ fn receipt_of<T: Tables>(core: &Core, view: &View<'_, T>, leaf: LeafIndex) -> Re
     if leaf.get() == 0 {
         return Ok(Bytes::new());
     }
-    Ok(
-        match receipts::build(core, view, leaf, ReceiptLevel::Receipt)? {
-            ReceiptLookup::Receipt(receipt) => receipt,
-            ReceiptLookup::Pending | ReceiptLookup::Unknown => Bytes::new(),
-        },
-    )
+    match receipts::build(core, view, leaf, ReceiptLevel::Receipt)? {
+        ReceiptLookup::Receipt(receipt) => Ok(receipt),
+        ReceiptLookup::Pending | ReceiptLookup::Unknown => Ok(Bytes::new()),
+    }
 }

@@ -1,5 +1,6 @@
 //! `Canvass`: the state of every unit's paper, computed once for all callers.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use export::Shown;
@@ -29,10 +30,7 @@ impl Canvass for Service {
             Ok((view.tree_size()?.get(), CanvassDocument { json }))
         });
         let size = self.core.applied_size().get();
-        let newest = self
-            .canvass
-            .get(visibility, size, Duration::ZERO, compute)
-            .await?;
-        Ok(Response::new(CanvassDocument::clone(&newest)))
+        let newest = self.canvass.get(visibility, size, Duration::ZERO, compute);
+        Ok(Response::new(Arc::unwrap_or_clone(newest.await?)))
     }
 }

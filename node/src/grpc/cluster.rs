@@ -14,8 +14,7 @@ use tonic::{Request, Response, Status};
 
 use super::Service;
 use crate::Core;
-use crate::cluster::bundles;
-use crate::cluster::recovery;
+use crate::cluster::{bundles, recovery};
 use crate::cosigning::order;
 use crate::cosigning::receipts::versions;
 use crate::front::Caller;
@@ -56,9 +55,8 @@ impl Cluster for Service {
             }
             Err(OrderError::Failed(status)) => return Err(status),
         };
-        Ok(Response::new(OrderResponse {
-            result: Some(result),
-        }))
+        let result = Some(result);
+        Ok(Response::new(OrderResponse { result }))
     }
 
     async fn join(&self, request: Request<JoinRequest>) -> Result<Response<JoinResponse>, Status> {
@@ -84,9 +82,8 @@ impl Cluster for Service {
             }
             Err(why) => join_response::Result::Refused(why.into()),
         };
-        Ok(Response::new(JoinResponse {
-            result: Some(result),
-        }))
+        let result = Some(result);
+        Ok(Response::new(JoinResponse { result }))
     }
 
     async fn succeed(
@@ -156,40 +153,29 @@ async fn transfer(core: &Arc<Core>, ordinal: u64, expected: u64) -> Result<(), O
         return Ok(());
     }
     if !status.members.voters.contains(&ordinal) {
-        return Err(OrderRefusal::new(
-            "no_vote",
-            format!("node {ordinal} does not vote, so it cannot lead"),
-            "name a voter",
-        ));
+        let what = format!("node {ordinal} does not vote, so it cannot lead");
+        return Err(OrderRefusal::new("no_vote", what, "name a voter"));
     }
     // A node that is cut off is also behind, but waiting does not help it. The replica names the cause.
     if !core.replica.links().is_cut_off(ordinal) {
         rules::check_caught_up(ordinal, &cluster_status(core, None))?;
     }
-    let transfer_call = core.replica.transfer_leadership_to(ordinal);
-    transfer_call
-        .await
-        .map_err(|error| order_refusal(core, &error))
+    let result = core.replica.transfer_leadership_to(ordinal).await;
+    result.map_err(|error| order_refusal(core, &error))
 }
 
 /// Checks that an order is for this node and for this run of its process.
 fn check_target(core: &Core, ordinal: u64, expected: u64) -> Result<(), OrderRefusal> {
-    if ordinal != core.whoami.ordinal {
-        return Err(OrderRefusal::new(
-            "other_node",
-            format!(
-                "this is node {}, the order is for {ordinal}",
-                core.whoami.ordinal
-            ),
-            "send it to the node that it names",
-        ));
+    let own_id = core.whoami.ordinal;
+    if ordinal != own_id {
+        let what = format!("this is node {own_id}, the order is for {ordinal}");
+        let advice = "send it to the node that it names";
+        return Err(OrderRefusal::new("other_node", what, advice));
     }
     if expected != core.run_id {
-        return Err(OrderRefusal::new(
-            "overtaken",
-            "this process started after the order was given",
-            "check the node's status and give the order again",
-        ));
+        let what = "this process started after the order was given";
+        let advice = "check the node's status and give the order again";
+        return Err(OrderRefusal::new("overtaken", what, advice));
     }
     Ok(())
 }

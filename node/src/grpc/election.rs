@@ -16,14 +16,14 @@ use tonic::{Request, Response, Status};
 use super::Service;
 use super::bundle;
 use crate::cluster::bootstrap::InitialMembers;
-use crate::cluster::bundles;
-use crate::cluster::recovery;
+use crate::cluster::{bundles, recovery};
 use crate::cosigning::stop::StopKind;
 use crate::front::CallError;
 use crate::front::policy::ARRIVAL_TIMEOUT;
 use crate::grpc::status;
 use crate::identity::whoami;
-use crate::orders::{OrderError, OrderRefusal, authorization};
+use crate::orders::OrderError;
+use crate::orders::authorization::{verify_founding, verify_succession};
 use crate::submission;
 use crate::{Core, ReadFor};
 
@@ -43,16 +43,15 @@ impl Service {
         let first = timeout(ARRIVAL_TIMEOUT, stream.message()).await;
         let first = first.map_err(|_elapsed| CallError::Late)??;
         let Some(recover_request::Part::Start(start)) = first.and_then(|first| first.part) else {
-            return Err(Status::invalid_argument(
-                "the first message of a recovery must be its start",
-            )
-            .into());
+            let message = "the first message of a recovery must be its start";
+            return Err(Status::invalid_argument(message).into());
         };
         let (bundle, members, order) = split_request(start)?;
         let order_copy = order.clone();
         let checked = bundles::run_throttled(&self.core, move |core| {
             let succession = recovery::check(core, bundle, members)?;
-            check_order(core, &order, &succession.manifest, &succession.members)?;
+            let members_hash = succession.members.hash();
+            verify_founding(core, &order, &succession.manifest, members_hash)?;
             Ok::<_, OrderError>(succession)
         });
         let succession = checked.await?;
@@ -67,13 +66,12 @@ impl Service {
             };
             for entry in leaves.entries {
                 let leaf = LeafIndex::new(index);
-                succession
-                    .import_leaf(&self.core, leaf, entry.into())
-                    .await?;
+                let importing = succession.import_leaf(&self.core, leaf, entry.into());
+                importing.await?;
                 index = index.saturating_add(1);
             }
         }
-        authorization::verify_succession(&self.core, &order_copy, &succession.manifest).await?;
+        verify_succession(&self.core, &order_copy, &succession.manifest).await?;
         let outcome = succession.finish(&self.core, support).await?;
         Ok(encode_outcome(&self.core, &outcome))
     }
@@ -112,15 +110,12 @@ impl Election for Service {
                     let start = check_founding(core, bundle, members)?;
                     (start.manifest, start.members)
                 };
-                check_order(core, &order, &manifest, &members)?;
+                verify_founding(core, &order, &manifest, members.hash())?;
                 Ok::<_, OrderError>(members)
             });
             checked.await?.admit(&self.core)?;
             if let Some(refill) = refill {
-                let leaves = refill
-                    .leaf_hashes
-                    .iter()
-                    .map(|hash| status::parse_hash(hash));
+                let leaves = refill.leaf_hashes.iter().map(|it| status::parse_hash(it));
                 let leaves = leaves.collect::<Result<_, _>>()?;
                 self.core.refill.set(leaves, self.core.has_begun()?);
             }
@@ -134,7 +129,7 @@ impl Election for Service {
             let (bundle, members, order) = split_request(request.into_inner())?;
             let checked = bundles::run_throttled(&self.core, move |core| {
                 let start = check_founding(core, bundle, members)?;
-                check_order(core, &order, &start.manifest, &start.members)?;
+                verify_founding(core, &order, &start.manifest, start.members.hash())?;
                 Ok::<_, OrderError>(start)
             });
             let start = checked.await?;
@@ -207,16 +202,6 @@ fn to_response(result: Result<InitResponse, OrderError>) -> Result<Response<Init
     }
 }
 
-/// Checks that an administrator of `manifest` has ordered a cluster of these members.
-fn check_order(
-    core: &Core,
-    order: &[u8],
-    manifest: &Manifest,
-    members: &InitialMembers,
-) -> Result<(), OrderRefusal> {
-    authorization::verify_founding(core, order, manifest, members.hash())
-}
-
 fn refused(why: impl Into<Refusal>) -> InitResponse {
     InitResponse {
         result: Some(init_response::Result::Refused(why.into())),
@@ -254,14 +239,11 @@ fn check_founding(core: &Core, bundle: Bundle, members: Vec<Member>) -> Result<F
     let (note, manifest) = pinned_manifest(core, &bundle)?;
     whoami::check_node_line(&core.whoami, &core.disk.public, &manifest)
         .map_err(|error| Status::failed_precondition(error.to_string()))?;
+    let files = bundle.files.into_iter();
+    let files = files.filter(|file| manifest.named_files().contains(&sha256(file)));
     Ok(Founding {
         members: InitialMembers::new(&manifest, members)?,
-        files: bundle
-            .files
-            .into_iter()
-            .filter(|file| manifest.named_files().contains(&sha256(file)))
-            .map(Vec::from)
-            .collect(),
+        files: files.map(Vec::from).collect(),
         manifest,
         note: note.bytes().to_vec(),
     })

@@ -1,10 +1,8 @@
 //! `Exports`: results as files and as a feed, from `export_cache.rs`.
 
-use std::pin::Pin;
-
 use bytes::Bytes;
 use export::Download;
-use futures::Stream;
+use futures::stream::BoxStream;
 use proto::v1::exports_server::Exports;
 use proto::v1::{ExportChunk, ExportHead, FeedPage, GetExportRequest, GetFeedRequest};
 use tonic::{Request, Response, Status};
@@ -20,24 +18,19 @@ const CHUNK_BYTES: usize = 256 * 1024;
 
 #[tonic::async_trait]
 impl Exports for Service {
-    type GetExportStream =
-        Pin<Box<dyn Stream<Item = Result<ExportChunk, Status>> + Send + 'static>>;
+    type GetExportStream = BoxStream<'static, Result<ExportChunk, Status>>;
 
     async fn get_export(
         &self,
         request: Request<GetExportRequest>,
     ) -> Result<Response<Self::GetExportStream>, Status> {
-        let GetExportRequest {
-            format,
-            local,
-            contest,
-            all_contests,
-        } = request.into_inner();
-        let format = Download::parse(&format).ok_or_else(|| status::invalid(Download::CHOICES))?;
-        status::check_contest_choice(&contest, all_contests)?;
-        confirm_state(&self.core, local).await?;
-        let contest = contest::choose(&self.core, &contest)?;
-        let exports = if all_contests {
+        let request = request.into_inner();
+        let format =
+            Download::parse(&request.format).ok_or_else(|| status::invalid(Download::CHOICES))?;
+        status::check_contest_choice(&request.contest, request.all_contests)?;
+        confirm_state(&self.core, request.local).await?;
+        let contest = contest::choose(&self.core, &request.contest)?;
+        let exports = if request.all_contests {
             self.exports.for_all_files(format).await?
         } else {
             vec![self.exports.for_file(format, contest).await?]
@@ -46,7 +39,7 @@ impl Exports for Service {
         for export_set in exports {
             let file = self.exports.file(&export_set, format).await?.plain;
             let head = ExportHead {
-                linearizable: !local,
+                linearizable: !request.local,
                 ..export_head(&export_set, format, &file)
             };
             messages.extend(chunks(head, file).map(Ok));
@@ -58,13 +51,10 @@ impl Exports for Service {
         &self,
         request: Request<GetFeedRequest>,
     ) -> Result<Response<FeedPage>, Status> {
-        let GetFeedRequest {
-            cursor,
-            limit,
-            contest,
-        } = request.into_inner();
-        let contest = contest::choose(&self.core, &contest)?;
-        let page = self.exports.page(contest, cursor, limit.into()).await?;
+        let request = request.into_inner();
+        let contest = contest::choose(&self.core, &request.contest)?;
+        let (cursor, limit) = (request.cursor, request.limit.into());
+        let page = self.exports.page(contest, cursor, limit).await?;
         Ok(Response::new(FeedPage {
             page: page.json,
             cursor: page.next,

@@ -41,9 +41,7 @@ impl StatusService for Service {
                 applied_index: tables.applied_index()?.unwrap_or_default(),
                 size: size.get(),
                 root: view.root()?.as_bytes().to_vec(),
-                leaf_digest: view
-                    .leaf_digest(size)?
-                    .map(|digest| digest.as_bytes().to_vec()),
+                leaf_digest: view.leaf_digest(size)?.map(|it| it.as_bytes().to_vec()),
                 side_digest: view.side_digest()?.as_bytes().to_vec(),
                 rule_level: view.rule_level()?,
                 rehearsal: active.is_some_and(|active| active.is_rehearsal()),
@@ -140,12 +138,7 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
         has_leader: Some(core.has_leader()),
         warnings: checks.iter().filter_map(ReadinessCheck::warning).collect(),
         time: Some(core.clock.seconds().get()),
-        free_bytes: core
-            .disk
-            .directory
-            .space()
-            .ok()
-            .map(|space| space.free_bytes),
+        free_bytes: core.disk.directory.space().ok().map(|it| it.free_bytes),
         certificate_expires: readiness::first_expiry(core),
         allowed_builds: core.disk.freeze.allowed(),
         installed_build: installed_build().unwrap_or_default(),

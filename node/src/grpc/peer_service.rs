@@ -24,13 +24,11 @@ use tracing::{Instrument as _, trace_span};
 
 use crate::cluster::bootstrap;
 use crate::consensus::peer_calls::Support;
-use crate::cosigning::answer;
-use crate::cosigning::gossip;
+use crate::cosigning::{answer, gossip};
 use crate::front::listeners::{MAX_HEADER_BYTES, MAX_STREAMS, PING_INTERVAL, PING_TIMEOUT};
 use crate::front::peers::incoming;
 use crate::grpc::status;
-use crate::headquarters::images;
-use crate::headquarters::work;
+use crate::headquarters::{images, work};
 use crate::identity::tls::TlsIdentity;
 use crate::process::blocking;
 use crate::submission;
@@ -85,14 +83,9 @@ impl Peer for PeerService {
         request: Request<ForwardRequest>,
     ) -> Result<Response<ForwardResponse>, Status> {
         let caller = self.guard.check(&request)?;
-        self.core
-            .completions
-            .record_caller(caller, self.core.uptime());
-        let _permit = self
-            .core
-            .admission
-            .admit_forwarded()
-            .map_err(status::rejected)?;
+        let core = &self.core;
+        core.completions.record_caller(caller, core.uptime());
+        let _permit = core.admission.admit_forwarded().map_err(status::rejected)?;
         let span = trace_span!(target: traces::TARGET, "forwarded", otel.kind = "server");
         let parent = request.metadata().get(traces::HEADER);
         if let Some(parent) = parent.and_then(|parent| parent.to_str().ok()) {
@@ -102,10 +95,9 @@ impl Peer for PeerService {
         let command =
             replica::codec::read(command).map_err(|error| status::invalid(&error.to_string()))?;
         if authentic {
-            submission::verify_ahead(&self.core, &self.client_runtime, &command.command);
+            submission::verify_ahead(core, &self.client_runtime, &command.command);
         }
-        let recorded = submission::record_forwarded(&self.core, command, authentic);
-        let recorded = recorded.instrument(span);
+        let recorded = submission::record_forwarded(core, command, authentic).instrument(span);
         let result = match recorded.await {
             Ok(outcome) => forward_response::Result::Outcome(Outcome::encode(&outcome).into()),
             Err(replica::Error::NotLeader { hint }) => {
@@ -193,13 +185,10 @@ impl Peer for PeerService {
 
     async fn work(&self, request: Request<WorkRequest>) -> Result<Response<WorkResponse>, Status> {
         self.guard.check(&request)?;
-        let _permit = self
-            .core
-            .admission
-            .admit_forwarded()
-            .map_err(status::rejected)?;
+        let core = &self.core;
+        let _permit = core.admission.admit_forwarded().map_err(status::rejected)?;
         let command = request.into_inner().command;
-        let result = match work::propose(&self.core, command).await {
+        let result = match work::propose(core, command).await {
             Ok(answer) => {
                 let answer = serde_json::to_vec(&answer).unwrap_or_default();
                 work_response::Result::Answer(answer.into())
@@ -232,9 +221,8 @@ impl Peer for PeerService {
     ) -> Result<Response<FetchImageResponse>, Status> {
         self.guard.check(&request)?;
         let hash = status::parse_hash(&request.into_inner().hash)?;
-        let bytes = images::read_local(&self.core, hash)
-            .await?
-            .unwrap_or_default();
+        let bytes = images::read_local(&self.core, hash).await?;
+        let bytes = bytes.unwrap_or_default();
         Ok(self.guard.answer(FetchImageResponse { bytes }))
     }
 
@@ -245,10 +233,8 @@ impl Peer for PeerService {
         let caller = self.guard.check(&request)?;
         let members = status::parse_hash(&request.into_inner().members)?;
         let core = Arc::clone(&self.core);
-        let agreement = blocking::run(move || bootstrap::agree(&core, members));
-        agreement
-            .await
-            .map_err(|_interrupted| ReadError::Interrupted)??;
+        let agreement = blocking::run(move || bootstrap::agree(&core, members)).await;
+        agreement.map_err(|_interrupted| ReadError::Interrupted)??;
         tracing::info!(
             peer = caller,
             "agreed to start with the members that it names"

@@ -2,8 +2,9 @@
 
 use merkle::{LeafHash, LeafIndex};
 use proto::v1::get_receipt_request::Leaf;
+use proto::v1::get_receipt_response::Result as Answer;
 use proto::v1::receipts_server::Receipts;
-use proto::v1::{self, GetReceiptRequest, GetReceiptResponse, get_receipt_response};
+use proto::v1::{self, GetReceiptRequest, GetReceiptResponse};
 use receipt::{ReceiptLevel, ShortCode};
 use tonic::{Request, Response, Status};
 
@@ -15,20 +16,19 @@ use crate::grpc::status;
 
 impl Service {
     async fn locate(&self, leaf: Leaf) -> Result<LeafLocation, Status> {
+        let core = &self.core;
         match leaf {
             Leaf::LeafIndex(index) => Ok(LeafLocation::At(LeafIndex::new(index))),
             Leaf::LeafHash(bytes) => {
                 let hash = LeafHash::from_hash(status::parse_hash(&bytes)?);
-                Ok(receipts::locate(&self.core, hash).await?)
+                Ok(receipts::locate(core, hash).await?)
             }
             Leaf::Code(code) => {
                 let code = ShortCode::parse(&code)
                     .map_err(|error| status::invalid(&format!("the code: {error}")))?;
-                let leaves = self
-                    .core
-                    .read_as(ReadFor::Chair, move |_, view| view.leaves_by_code(&code))
-                    .await?;
-                match leaves.as_slice() {
+                let leaves =
+                    core.read_as(ReadFor::Chair, move |_, view| view.leaves_by_code(&code));
+                match leaves.await?.as_slice() {
                     [] => Ok(LeafLocation::NotHere),
                     [leaf] => Ok(LeafLocation::At(leaf.index)),
                     // The code has 80 bits of a hash, so two leaves with the same code do not occur by accident.
@@ -39,10 +39,8 @@ impl Service {
             }
             Leaf::TextHash(bytes) => {
                 let hash = status::parse_hash(&bytes)?;
-                let leaf = self
-                    .core
-                    .read_as(ReadFor::Chair, move |_, view| view.leaf_by_text(&hash))
-                    .await?;
+                let reading = core.read_as(ReadFor::Chair, move |_, view| view.leaf_by_text(&hash));
+                let leaf = reading.await?;
                 Ok(leaf.map_or(LeafLocation::NotHere, |leaf| LeafLocation::At(leaf.index)))
             }
         }
@@ -65,19 +63,17 @@ impl Receipts for Service {
         let leaf = leaf.ok_or_else(|| status::invalid("the leaf is missing"))?;
         let location = self.locate(leaf).await?;
         let result = match location {
-            LeafLocation::Absent | LeafLocation::NotHere => {
-                get_receipt_response::Result::Unknown(v1::Unknown {})
-            }
+            LeafLocation::Absent | LeafLocation::NotHere => Answer::Unknown(v1::Unknown {}),
             LeafLocation::At(index) => {
                 match receipts::find(&self.core, index, level, ReadFor::Chair).await? {
                     ReceiptLookup::Receipt(receipt) => {
                         access.check_leaf(&self.core, index)?;
-                        get_receipt_response::Result::Receipt(receipt)
+                        Answer::Receipt(receipt)
                     }
-                    ReceiptLookup::Pending => get_receipt_response::Result::Pending(v1::Pending {
+                    ReceiptLookup::Pending => Answer::Pending(v1::Pending {
                         leaf_index: index.get(),
                     }),
-                    ReceiptLookup::Unknown => get_receipt_response::Result::Unknown(v1::Unknown {}),
+                    ReceiptLookup::Unknown => Answer::Unknown(v1::Unknown {}),
                 }
             }
         };

@@ -149,18 +149,13 @@ impl ResultsService {
         request: Request<GetResultsRequest>,
     ) -> Result<Response<SharedAnswer>, Status> {
         let access = Access::from_grpc(&request)?;
-        let GetResultsRequest {
-            units,
-            local,
-            unreleased,
-            contest,
-            all_contests,
-        } = request.into_inner();
-        status::check_contest_choice(&contest, all_contests)?;
-        let contest = contest::choose(&self.core, &contest)?.filter(|_| !all_contests);
-        let key = snapshot_key(&access, units, unreleased, contest)?;
-        confirm_state(&self.core, local).await?;
-        let snapshot = self.snapshot(key, !local).await?;
+        let request = request.into_inner();
+        status::check_contest_choice(&request.contest, request.all_contests)?;
+        let contest = contest::choose(&self.core, &request.contest)?;
+        let contest = contest.filter(|_| !request.all_contests);
+        let key = snapshot_key(&access, request.units, request.unreleased, contest)?;
+        confirm_state(&self.core, request.local).await?;
+        let snapshot = self.snapshot(key, !request.local).await?;
         Ok(Response::new(snapshot))
     }
 
@@ -168,31 +163,24 @@ impl ResultsService {
         &self,
         request: Request<GetOutlookRequest>,
     ) -> Result<Response<Outlook>, Status> {
-        let GetOutlookRequest {
-            local,
-            units,
-            contest,
-        } = request.into_inner();
-        let wants_all = contest.is_empty();
-        let contest = contest::choose(&self.core, &contest)?;
-        confirm_state(&self.core, local).await?;
-        let limit = match usize::try_from(units).unwrap_or(MAX_UNITS) {
+        let request = request.into_inner();
+        let wants_all = request.contest.is_empty();
+        let contest = contest::choose(&self.core, &request.contest)?;
+        confirm_state(&self.core, request.local).await?;
+        let limit = match usize::try_from(request.units).unwrap_or(MAX_UNITS) {
             0 => DEFAULT_UNITS,
             requested => requested.min(MAX_UNITS),
         };
-        let mut outlook = self
-            .core
-            .read_public(move |_, view| {
-                let (contest_view, visibility) = (view.of_contest(contest), Shown::Everything);
-                let mut outlook =
-                    outlook::read(&contest_view, visibility, QuestionFilter::All, limit)?;
-                if wants_all && contest.is_some() {
-                    outlook.outcomes = outlook::outcomes(&view.of_contest(None), visibility)?;
-                }
-                Ok(outlook)
-            })
-            .await?;
-        outlook.linearizable = !local;
+        let reading = self.core.read_public(move |_, view| {
+            let (contest_view, visibility) = (view.of_contest(contest), Shown::Everything);
+            let mut outlook = outlook::read(&contest_view, visibility, QuestionFilter::All, limit)?;
+            if wants_all && contest.is_some() {
+                outlook.outcomes = outlook::outcomes(&view.of_contest(None), visibility)?;
+            }
+            Ok(outlook)
+        });
+        let mut outlook = reading.await?;
+        outlook.linearizable = !request.local;
         Ok(Response::new(outlook))
     }
 
@@ -201,16 +189,10 @@ impl ResultsService {
         request: Request<WatchResultsRequest>,
     ) -> Result<Response<ReceiverStream<Result<SharedAnswer, Status>>>, Status> {
         let access = Access::from_grpc(&request)?;
-        let WatchResultsRequest {
-            units,
-            unreleased,
-            contest,
-        } = request.into_inner();
-        let contest = contest::choose(&self.core, &contest)?;
-        let (service, key) = (
-            self.clone(),
-            snapshot_key(&access, units, unreleased, contest)?,
-        );
+        let request = request.into_inner();
+        let contest = contest::choose(&self.core, &request.contest)?;
+        let key = snapshot_key(&access, request.units, request.unreleased, contest)?;
+        let service = self.clone();
         // The channel holds one snapshot for a slow reader. The next one is made after that has been taken.
         let (sender, receiver) = tokio::sync::mpsc::channel(1);
         // The task ends when its reader disconnects or the node drains.

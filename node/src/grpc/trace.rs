@@ -18,23 +18,19 @@ impl Trace for Service {
         request: Request<GetUnitRequest>,
     ) -> Result<Response<UnitTrace>, Status> {
         let access = Access::from_grpc(&request)?;
-        let GetUnitRequest {
-            unit,
-            local,
-            contest,
-        } = request.into_inner();
-        let id = UnitId::parse(&unit)
+        let request = request.into_inner();
+        let id = UnitId::parse(&request.unit)
             .map_err(|_| status::invalid("a unit's id has letters, digits, `.`, `_` and `-`"))?;
         access.check_unit(&id)?;
-        confirm_state(&self.core, local).await?;
-        let contest = contest::choose_if_named(&self.core, &contest)?;
+        confirm_state(&self.core, request.local).await?;
+        let contest = contest::choose_if_named(&self.core, &request.contest)?;
         let mut trace = trace::read(&self.core, id, contest, access.reach().clone())
             .await?
             .ok_or_else(|| match contest {
                 None => Status::not_found(proto::NO_SUCH_UNIT),
                 Some(id) => Status::not_found(format!("the contest `{id}` has no such unit")),
             })?;
-        trace.linearizable = !local;
+        trace.linearizable = !request.local;
         Ok(Response::new(trace))
     }
 }

@@ -24,15 +24,12 @@ impl Transparency for Service {
         &self,
         _request: Request<GetCheckpointRequest>,
     ) -> Result<Response<GetCheckpointResponse>, Status> {
-        let (size, root) = self
-            .core
-            .read_public(|_, view| Ok((view.tree_size()?, view.root()?)))
-            .await?;
-        let newest = self.core.disk.checkpoints.newest();
+        let core = &self.core;
+        let reading = core.read_public(|_, view| Ok((view.tree_size()?, view.root()?)));
+        let (size, root) = reading.await?;
+        let newest = core.disk.checkpoints.newest();
         Ok(Response::new(GetCheckpointResponse {
-            checkpoint: newest
-                .map(|newest| newest.to_bytes().into())
-                .unwrap_or_default(),
+            checkpoint: newest.map(|it| it.to_bytes().into()).unwrap_or_default(),
             tree_size: size.get(),
             root: root.as_bytes().to_vec().into(),
         }))
@@ -43,10 +40,9 @@ impl Transparency for Service {
         request: Request<GetEntriesRequest>,
     ) -> Result<Response<GetEntriesResponse>, Status> {
         let GetEntriesRequest { from, limit } = request.into_inner();
-        let limit = if limit == 0 {
-            MAX_ENTRIES
-        } else {
-            limit.min(MAX_ENTRIES)
+        let limit = match limit {
+            0 => MAX_ENTRIES,
+            limit => limit.min(MAX_ENTRIES),
         };
         let response = self.core.read_public(move |_, view| {
             let tree_size = view.tree_size()?.get();
@@ -98,9 +94,7 @@ impl Transparency for Service {
 fn proof_response(proof: Option<Vec<merkle::Hash>>) -> Result<Response<ProofResponse>, Status> {
     let hashes =
         proof.ok_or_else(|| status::invalid("this node's tree has no such size or leaf"))?;
-    let hashes = hashes
-        .iter()
-        .map(|hash| hash.as_bytes().to_vec().into())
-        .collect();
+    let hashes = hashes.iter().map(|hash| hash.as_bytes().to_vec().into());
+    let hashes = hashes.collect();
     Ok(Response::new(ProofResponse { hashes }))
 }

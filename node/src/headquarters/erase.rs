@@ -135,14 +135,11 @@ async fn cut_log(core: &Arc<Core>) -> Result<(), EraseError> {
     let old_snapshots = snapshots(core).await?;
     let last_applied = core.replica.status().applied.unwrap_or_default();
     core.replica.snapshot().await?;
-    wait_for_status(core, |status| status.snapshot >= Some(last_applied))
-        .await
-        .ok_or(EraseError::NoSnapshot)?;
+    if !wait_for_status(core, |status| status.snapshot >= Some(last_applied)).await {
+        return Err(EraseError::NoSnapshot);
+    }
     core.replica.cut_log(last_applied).await?;
-    if wait_for_status(core, |status| status.purged >= Some(last_applied))
-        .await
-        .is_none()
-    {
+    if !wait_for_status(core, |status| status.purged >= Some(last_applied)).await {
         // A leader keeps entries for a follower that is down. The next leader sends that follower a snapshot instead.
         if core.leads() {
             core.replica.transfer_leadership().await?;
@@ -161,14 +158,10 @@ async fn cut_log(core: &Arc<Core>) -> Result<(), EraseError> {
     replaced.unwrap_or(Err(EraseError::StillRead))
 }
 
-/// Waits until the replica's status satisfies the condition; `None` if that takes too long.
-async fn wait_for_status(
-    core: &Core,
-    condition: impl Fn(&ReplicaStatus) -> bool + Send,
-) -> Option<()> {
-    timeout(SNAPSHOT_TIMEOUT, core.replica.wait_for_status(condition))
-        .await
-        .ok()
+/// Waits until the replica's status satisfies the condition. Returns false if that takes too long.
+async fn wait_for_status(core: &Core, condition: impl Fn(&ReplicaStatus) -> bool + Send) -> bool {
+    let waiting = core.replica.wait_for_status(condition);
+    timeout(SNAPSHOT_TIMEOUT, waiting).await.is_ok()
 }
 
 /// The folders of the snapshots on this disk.

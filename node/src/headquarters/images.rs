@@ -94,11 +94,8 @@ async fn run_disk_io<T: Send + 'static>(
     work: impl FnOnce(&HashedFiles) -> Result<T, store::Error> + Send + 'static,
 ) -> Result<T, ImageError> {
     let task_core = Arc::clone(core);
-    match core
-        .image_permits
-        .run(move || work(&task_core.disk.images))
-        .await
-    {
+    let disk_work = move || work(&task_core.disk.images);
+    match core.image_permits.run(disk_work).await {
         Ok(Ok(value)) => Ok(value),
         Ok(Err(error)) => {
             core.metrics.images_refused.increment(ImageRefusal::Disk);
@@ -123,19 +120,12 @@ fn check_space(core: &Core) -> Result<(), ImageError> {
 
 /// Copies a complete image to a majority of the nodes, and then records that it is stored.
 async fn replicate(core: &Arc<Core>, hash: Hash) -> Result<(), ImageError> {
-    let bytes = read_local(core, hash)
-        .await?
-        .ok_or(ImageError::NotWritten)?;
-    let voters = core
-        .replica
-        .read_status(|status| status.members.voters.clone());
+    let bytes = read_local(core, hash).await?;
+    let bytes = bytes.ok_or(ImageError::NotWritten)?;
+    let voters = core.replica.read_status(|it| it.members.voters.clone());
     let majority = voters.len() / 2 + 1;
     let mut sending = JoinSet::new();
-    for peer in voters
-        .iter()
-        .copied()
-        .filter(|peer| *peer != core.whoami.ordinal)
-    {
+    for &peer in voters.iter().filter(|peer| **peer != core.whoami.ordinal) {
         let (core, bytes) = (Arc::clone(core), bytes.clone());
         sending.spawn(async move { core.peers.store_image(peer, hash, bytes).await });
     }
@@ -145,17 +135,13 @@ async fn replicate(core: &Arc<Core>, hash: Hash) -> Result<(), ImageError> {
             Some(Ok(Ok(()))) => holders = holders.saturating_add(1),
             Some(Ok(Err(error))) => tracing::debug!(error, "a node did not store an image"),
             Some(Err(_interrupted)) => {}
-            None => {
-                return Err(unavailable("too few nodes could store the image"));
-            }
+            None => return Err(unavailable("too few nodes could store the image")),
         }
     }
     // The remaining transfers continue, so that every node soon has the image.
     sending.detach_all();
-    let stored = Command::Stored {
-        image: b64::encode_hash(&hash),
-    };
-    match record(core, &stored).await? {
+    let image = b64::encode_hash(&hash);
+    match record(core, &Command::Stored { image }).await? {
         Answer::Done { .. } => Ok(()),
         Answer::Refused(refusal) => Err(unavailable(&refusal.to_string())),
     }

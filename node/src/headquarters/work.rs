@@ -50,8 +50,7 @@ async fn find_refusal(core: &Arc<Core>, command: &Command) -> Result<Option<Refu
     let check = core.read_tables(ReadFor::Chair, move |_, tables| {
         headquarters::refusal(tables, now, &command)
     });
-    let result = check.await;
-    result.map_err(|error| RecordError::Stopped(error.to_string()))
+    check.await.map_err(RecordError::stopped)
 }
 
 /// Brings a command to its answer, on whichever node leads.
@@ -162,7 +161,7 @@ fn mailbox_idle_since_recovery<T: Tables>(
         return Ok(None);
     }
     let genesis = view.manifest_at(TreeSize::new(1))?;
-    let active = core.manifests.at(&view, view.tree_size()?)?;
+    let active = core.manifests.current(&view)?;
     let (Some(genesis), Some(active)) = (genesis, active) else {
         return Ok(None);
     };
@@ -172,11 +171,10 @@ fn mailbox_idle_since_recovery<T: Tables>(
 }
 
 /// Reads headquarters' work as this node has applied it.
-pub(crate) fn read<T, F>(core: &Arc<Core>, work: F) -> BoxFuture<'static, Result<T, ReadError>>
-where
-    T: Send + 'static,
-    F: FnOnce(&Headquarters<'_, FrozenTables<'_>>) -> Result<T, Fault> + Send + 'static,
-{
+pub(crate) fn read<T: Send + 'static>(
+    core: &Arc<Core>,
+    work: impl FnOnce(&Headquarters<'_, FrozenTables<'_>>) -> Result<T, Fault> + Send + 'static,
+) -> BoxFuture<'static, Result<T, ReadError>> {
     core.read_tables(ReadFor::Chair, move |core, tables| {
         work(&Headquarters::new(tables, core.now().get()))
     })

@@ -8,7 +8,6 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use headquarters::readiness::{ClusterFacts, Findings, Readiness, SharedFindings};
 use headquarters::{Role, parse_signed_text};
-use ledger::View;
 use note::{SignedNote, b64};
 
 use crate::front::answer;
@@ -51,10 +50,8 @@ pub(crate) async fn findings(
         let message = "the key is not that of an administrator of this election";
         return Err(Problem::new(StatusCode::FORBIDDEN, message));
     }
-    let (genesis, now) = (
-        b64::encode_hash(&core.whoami.genesis),
-        core.clock.seconds().get(),
-    );
+    let genesis = b64::encode_hash(&core.whoami.genesis);
+    let now = core.clock.seconds().get();
     let result = lock(&shared).keep(findings, &genesis, now);
     result.map_err(|error| Problem::invalid(error.to_string()))?;
     let list = node_checklist(&core, &waiting).await?;
@@ -64,22 +61,19 @@ pub(crate) async fn findings(
 
 async fn node_checklist(core: &Arc<Core>, waiting: &WaitingCache) -> Result<Readiness, Problem> {
     let headcount = waiting.headcount(core).await?;
-    let (canary, has_safeguards) = core
-        .read_tables(ReadFor::Chair, |core, tables| {
-            let view = View::new(tables);
-            Ok((test_reports::read(core, &view)?, view.has_safeguards()?))
-        })
-        .await?;
+    let reading = core.read_as(ReadFor::Chair, |core, view| {
+        Ok((test_reports::read(core, view)?, view.has_safeguards()?))
+    });
+    let (canary, has_safeguards) = reading.await?;
     let checks = health::current(core).await;
     let faults = checks
         .iter()
         .filter_map(|it| it.problem().or_else(|| it.warning()));
+    let faults = faults.map(|fault| format!("{}: {fault}", core.whoami.id));
     let members = cluster_status(core, None).members.into_iter();
     let cluster = ClusterFacts {
         machines: machines(core),
-        faults: faults
-            .map(|fault| format!("{}: {fault}", core.whoami.id))
-            .collect(),
+        faults: faults.collect(),
         allowed_builds: core.disk.freeze.allowed(),
         excluded: members.filter(|it| it.excluded).map(|it| it.name).collect(),
         canary,

@@ -27,20 +27,17 @@ pub(super) struct ManifestVersion {
 
 /// `GET /v1/manifests`
 pub(super) async fn manifests(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
-    let (versions, amendments) = core
-        .read_as(ReadFor::Chair, |_, view| {
-            Ok((view.manifests()?, view.amendments()?))
-        })
-        .await?;
-    let mut versions: Vec<ManifestVersion> = versions
-        .iter()
-        .map(|version| ManifestVersion {
-            version: version.version,
-            leaf: version.index.get(),
-            hash: version.text_hash.to_hex(),
-            amendments: None,
-        })
-        .collect();
+    let reading = core.read_as(ReadFor::Chair, |_, view| {
+        Ok((view.manifests()?, view.amendments()?))
+    });
+    let (versions, amendments) = reading.await?;
+    let versions = versions.iter().map(|version| ManifestVersion {
+        version: version.version,
+        leaf: version.index.get(),
+        hash: version.text_hash.to_hex(),
+        amendments: None,
+    });
+    let mut versions: Vec<ManifestVersion> = versions.collect();
     for AmendView { leaf, .. } in amendments {
         if let Some(version) = versions.iter_mut().rfind(|it| it.leaf < leaf.index.get()) {
             let hash = leaf.hash.as_hash().to_hex();
@@ -58,15 +55,13 @@ pub(super) async fn manifest(
 ) -> Result<Response, Problem> {
     let number = note::parse_decimal(&version)
         .ok_or_else(|| Problem::invalid("a manifest's version is a number, from 1"))?;
-    let note = core
-        .read_as(ReadFor::Chair, move |_, view| {
-            let versions = view.manifests()?;
-            let found = versions.iter().find(|version| version.version == number);
-            found.map_or(Ok(None), |version| view.leaf(version.index))
-        })
-        .await?;
-    note.map(answer::text)
-        .ok_or_else(|| Problem::not_found(format!("there is no manifest of version {number}")))
+    let reading = core.read_as(ReadFor::Chair, move |_, view| {
+        let versions = view.manifests()?;
+        let found = versions.iter().find(|version| version.version == number);
+        found.map_or(Ok(None), |version| view.leaf(version.index))
+    });
+    let note = reading.await?.map(answer::text);
+    note.ok_or_else(|| Problem::not_found(format!("there is no manifest of version {number}")))
 }
 
 /// `GET /v1/files/{sha256}`: rules, roster, roll or a policy.
@@ -77,9 +72,7 @@ pub(super) async fn file(
     let hash = Hash::from_hex(&hash).ok_or_else(|| {
         Problem::invalid("a file is named by its SHA-256: 64 lower-case hex digits")
     })?;
-    let file = core
-        .read_as(ReadFor::Chair, move |_, view| view.file(&hash))
-        .await?;
-    file.map(answer::fixed_text)
-        .ok_or_else(|| Problem::not_found("no manifest binds a file of that hash"))
+    let reading = core.read_as(ReadFor::Chair, move |_, view| view.file(&hash));
+    let file = reading.await?.map(answer::fixed_text);
+    file.ok_or_else(|| Problem::not_found("no manifest binds a file of that hash"))
 }

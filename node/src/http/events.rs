@@ -144,11 +144,8 @@ impl Subscriber {
                 }
             } else if self.last_sent != Some(size) {
                 sleep_until(self.send_at).await;
-                let event = self
-                    .cache
-                    .event(&self.core, self.topic.clone())
-                    .await
-                    .ok()?;
+                let newest = self.cache.event(&self.core, self.topic.clone());
+                let event = newest.await.ok()?;
                 // The newest event may be a moment old, and no newer than the client's last one.
                 let is_new = is_behind || self.last_sent < Some(event.size);
                 self.send_at =

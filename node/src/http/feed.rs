@@ -11,8 +11,7 @@ use export::Download;
 use super::packed::smallest_encoding;
 use crate::caching::PublishedHeaders;
 use crate::figures::contest_query::ChosenContest;
-use crate::figures::export_cache::ExportCache;
-use crate::figures::export_cache::ExportError;
+use crate::figures::export_cache::{ExportCache, ExportError};
 use crate::front::answer::{JSON, NO_CACHE, TaggedContent};
 use crate::front::problem::Problem;
 
@@ -31,9 +30,8 @@ pub(super) async fn page(
         Some(text) => note::parse_decimal(text)
             .ok_or_else(|| Problem::invalid(format!("`{name}` is a number, from 0"))),
     };
-    let page = exports
-        .page(contest, number("cursor")?, number("limit")?)
-        .await?;
+    let (cursor, limit) = (number("cursor")?, number("limit")?);
+    let page = exports.page(contest, cursor, limit).await?;
     Ok(([(header::CONTENT_TYPE, JSON)], published, page.json).into_response())
 }
 

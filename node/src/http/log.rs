@@ -44,17 +44,16 @@ pub(super) async fn entries(
 
 async fn tile_response(core: Arc<Core>, path: &str) -> Result<Response, Problem> {
     let kind = TileKind::parse(path)?;
-    let (published_size, bytes) = core
-        .read_public(move |core, view| {
-            let published_size = core.disk.checkpoints.newest_size_within(view.tree_size()?);
-            let bytes = if kind.fits(published_size) {
-                kind.bytes(view)?
-            } else {
-                None
-            };
-            Ok((published_size, bytes))
-        })
-        .await?;
+    let reading = core.read_public(move |core, view| {
+        let published_size = core.disk.checkpoints.newest_size_within(view.tree_size()?);
+        let bytes = if kind.fits(published_size) {
+            kind.bytes(view)?
+        } else {
+            None
+        };
+        Ok((published_size, bytes))
+    });
+    let (published_size, bytes) = reading.await?;
     bytes.map(answer::fixed_bytes).ok_or_else(|| {
         Problem::not_found(format!(
             "the log published on this node has {published_size} leaves and no such tile"
@@ -119,18 +118,16 @@ pub(super) async fn consistency(
         Some(to) => core.disk.checkpoints.at_size(to),
         None => core.disk.checkpoints.newest_within(applied),
     };
-    let checkpoint = checkpoint
-        .map_err(|error| unreadable(&error))?
-        .ok_or_else(|| {
-            Problem::not_found(
-                "no checkpoint of that size is published here; /checkpoint is the newest",
-            )
-        })?;
+    let checkpoint = checkpoint.map_err(|error| unreadable(&error))?;
+    let checkpoint = checkpoint.ok_or_else(|| {
+        Problem::not_found(
+            "no checkpoint of that size is published here; /checkpoint is the newest",
+        )
+    })?;
     let to = checkpoint.checkpoint().size;
-    let proof = core
-        .read_public(move |_, view| receipts::consistency(view, from, to))
-        .await?;
-    let proof = proof
+    let reading = core.read_public(move |_, view| receipts::consistency(view, from, to));
+    let proof = reading
+        .await?
         .ok_or_else(|| Problem::invalid(format!("`from` is {from}, which is beyond `to`, {to}")))?;
     let body = AddCheckpoint {
         old: from,

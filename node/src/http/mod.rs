@@ -103,22 +103,19 @@ impl_from_ref!(core: Core, exports: ExportCache, results: ResultsCache, events: 
 
 /// The pages and health checks, which are not for programs.
 fn pages() -> Vec<(&'static str, Policy, MethodRouter<AppState>)> {
+    let (page, probe) = (PAGE.no_figures(), PROBE.no_figures());
     vec![
-        ("/", PAGE.no_figures(), get(pages::page)),
-        ("/report", PAGE.no_figures(), get(pages::page)),
-        ("/check", PAGE.no_figures(), get(pages::page)),
-        ("/feeds", PAGE.no_figures(), get(pages::page)),
-        (
-            "/disputes",
-            PAGE.no_figures(),
-            get(async || Redirect::to("/#disputes")),
-        ),
-        ("/desk", PAGE.no_figures(), get(pages::desk)),
-        ("/assets/{*path}", PAGE.no_figures(), get(pages::page)),
-        ("/worker.js", PAGE.no_figures(), get(pages::page)),
-        ("/tally.webmanifest", PAGE.no_figures(), get(pages::page)),
-        ("/livez", PROBE.no_figures(), get(async || "ok\n")),
-        ("/readyz", PROBE.no_figures(), get(node_status::readyz)),
+        ("/", page, get(pages::page)),
+        ("/report", page, get(pages::page)),
+        ("/check", page, get(pages::page)),
+        ("/feeds", page, get(pages::page)),
+        ("/disputes", page, get(async || Redirect::to("/#disputes"))),
+        ("/desk", page, get(pages::desk)),
+        ("/assets/{*path}", page, get(pages::page)),
+        ("/worker.js", page, get(pages::page)),
+        ("/tally.webmanifest", page, get(pages::page)),
+        ("/livez", probe, get(async || "ok\n")),
+        ("/readyz", probe, get(node_status::readyz)),
     ]
 }
 
@@ -139,10 +136,8 @@ pub(crate) async fn unknown(request: Request) -> Response {
         return Status::unimplemented("this node has no such service").into_http();
     }
     let path = request.uri().path();
-    Problem::not_found(format!(
-        "there is nothing at `{path}`; /v1/openapi.json lists what there is"
-    ))
-    .into_response()
+    let message = format!("there is nothing at `{path}`; /v1/openapi.json lists what there is");
+    Problem::not_found(message).into_response()
 }
 
 #[cfg(test)]

@@ -93,6 +93,7 @@ pub(super) async fn status(
     // A node that cannot read its state still tells pages where the other nodes are.
     let (title, embargoed) = reading.await.unwrap_or_default();
     let rehearsal = active.is_some_and(|active| active.is_rehearsal());
+    let nodes = core.api_addresses();
     let node = NodeJson {
         election: core.whoami.election.clone(),
         title: title.unwrap_or_default(),
@@ -107,13 +108,9 @@ pub(super) async fn status(
         tree_size,
         checkpoint_size: core.disk.checkpoints.newest_size().get(),
         time: core.clock.seconds().get(),
-        nodes: core.api_addresses(),
         plain_pages: core.plain_pages.clone(),
-        page_hosts: page_hosts(
-            &certificate.current().hosts,
-            &core.pages,
-            &core.api_addresses(),
-        ),
+        page_hosts: page_hosts(&certificate.current().hosts, &core.pages, &nodes),
+        nodes,
         rehearsal_directories: if rehearsal {
             directory_hashes(&core)
         } else {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use axum::http::HeaderMap;
 use axum::response::Response;
 use bytes::Bytes;
+use caucus::ContestId;
 use ledger::{Fault, View};
 use replica::rocks::FrozenTables;
 use serde::Serialize;
@@ -23,12 +24,15 @@ pub(super) struct CompressedJson {
 }
 
 impl CompressedJson {
-    /// Reads a value from one state and encodes it. Also returns the size of the tree that it was read from.
+    /// Reads a value of one contest, or of all, from one state and encodes it. Also returns the size of the tree
+    /// that it was read from.
     pub(super) async fn read<V: Serialize>(
         core: &Arc<Core>,
+        contest: Option<ContestId>,
         read: impl FnOnce(&Core, &View<'_, FrozenTables<'_>>) -> Result<V, Fault> + Send + 'static,
     ) -> Result<(u64, Self), Problem> {
         let reading = core.read_public(move |core, view| {
+            let view = &view.of_contest(contest);
             Ok((view.tree_size()?.get(), Self::json(&read(core, view)?)))
         });
         let (size, json) = reading.await?;

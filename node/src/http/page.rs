@@ -89,25 +89,16 @@ impl PageCache {
     ) -> Result<(u64, CompressedJson), Problem> {
         match document {
             Document::Totals => {
-                CompressedJson::read(core, move |core, view| {
-                    self.totals(core, &view.of_contest(contest))
-                })
-                .await
+                CompressedJson::read(core, contest, move |core, view| self.totals(core, view)).await
             }
             Document::Counties => {
-                CompressedJson::read(core, move |_, view| {
-                    Counties::read(&view.of_contest(contest))
-                })
-                .await
+                CompressedJson::read(core, contest, |_, view| Counties::read(view)).await
             }
             Document::Precincts => {
-                CompressedJson::read(core, move |_, view| {
-                    Precincts::read(&view.of_contest(contest))
-                })
-                .await
+                CompressedJson::read(core, contest, |_, view| Precincts::read(view)).await
             }
             Document::Contests => {
-                CompressedJson::read(core, move |_, view| self.contests(view)).await
+                CompressedJson::read(core, None, move |_, view| self.contests(view)).await
             }
             Document::Corrections | Document::AllCorrections => {
                 let is_all = document == Document::AllCorrections;
@@ -118,20 +109,16 @@ impl PageCache {
                 };
                 let timeline = timeline.read(core).await?;
                 let size = timeline.size().get();
-                let read = CompressedJson::read(core, move |_, view| {
-                    timeline
-                        .corrections()
-                        .newest(&view.of_contest(contest), limit)
+                let read = CompressedJson::read(core, contest, move |_, view| {
+                    timeline.corrections().newest(view, limit)
                 });
                 Ok((size, read.await?.1))
             }
             Document::Disputes => {
                 let timeline = timeline.read(core).await?;
                 let size = timeline.size().get();
-                let read = CompressedJson::read(core, move |_, view| {
-                    timeline
-                        .disputes()
-                        .list(&view.of_contest(contest), Shown::Released)
+                let read = CompressedJson::read(core, contest, move |_, view| {
+                    timeline.disputes().list(view, Shown::Released)
                 });
                 Ok((size, read.await?.1))
             }

@@ -133,13 +133,9 @@ fn file_response(
 /// not let people ignore certificate warnings for it. At an address with a port, this would also block operators'
 /// services on the same host that do not use TLS.
 fn has_no_port(uri: &Uri, request: &HeaderMap) -> bool {
-    let host = request
-        .get(header::HOST)
-        .and_then(|host| host.to_str().ok());
-    let authority = uri.authority().map(Authority::as_str);
-    authority
-        .or(host)
-        .is_some_and(|address| !address.contains(':'))
+    let host = request.get(header::HOST).and_then(|it| it.to_str().ok());
+    let authority = uri.authority().map(Authority::as_str).or(host);
+    authority.is_some_and(|address| !address.contains(':'))
 }
 
 fn is_page(path: &str) -> bool {

@@ -71,14 +71,12 @@ pub(super) async fn results(
         (false, false) => Detail::Statewide,
     };
     let visibility = visibility(&access, &query)?;
-    let compute = CompressedJson::read(&core, move |core, view| {
-        let snapshot = snapshot::read(core, &view.of_contest(contest), detail, visibility)?;
-        Ok(published(&snapshot))
+    let compute = CompressedJson::read(&core, contest, move |core, view| {
+        Ok(published(&snapshot::read(core, view, detail, visibility)?))
     });
     let size = core.applied_size().get();
-    let newest = cache
-        .results
-        .get((detail, visibility, contest), size, MAX_AGE, compute);
+    let key = (detail, visibility, contest);
+    let newest = cache.results.get(key, size, MAX_AGE, compute);
     let answer = newest.await?.answer(&headers);
     Ok((cache_headers.only_if(visibility == Shown::Released), answer).into_response())
 }
@@ -103,13 +101,12 @@ pub(super) async fn outlook(
             return Err(Problem::invalid(message));
         }
     };
-    let compute = CompressedJson::read(&core, move |_, view| {
-        outlook::read(&view.of_contest(contest), visibility, filter, limit)
+    let compute = CompressedJson::read(&core, contest, move |_, view| {
+        outlook::read(view, visibility, filter, limit)
     });
     let size = core.applied_size().get();
-    let newest = cache
-        .outlook
-        .get((filter, visibility, contest), size, MAX_AGE, compute);
+    let key = (filter, visibility, contest);
+    let newest = cache.outlook.get(key, size, MAX_AGE, compute);
     let answer = newest.await?.answer(&headers);
     Ok((cache_headers.only_if(visibility == Shown::Released), answer).into_response())
 }
@@ -124,7 +121,7 @@ pub(super) async fn canvass(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let visibility = visibility(&access, &query)?;
-    let compute = CompressedJson::read(&core, move |_, view| Canvass::read(view, visibility));
+    let compute = CompressedJson::read(&core, None, move |_, view| Canvass::read(view, visibility));
     let size = core.applied_size().get();
     let newest = cache.canvass.get(visibility, size, MAX_AGE, compute);
     let answer = newest.await?.answer(&headers);
@@ -143,9 +140,7 @@ pub(super) async fn timeline(
     let compute = async {
         let timeline = reader.read(&core).await?;
         let size = timeline.size().get();
-        let read = CompressedJson::read(&core, move |_, view| {
-            timeline.to_json(&view.of_contest(contest))
-        });
+        let read = CompressedJson::read(&core, contest, move |_, view| timeline.to_json(view));
         read.await.map(|(_, json)| (size, json))
     };
     let size = core.applied_size().get();

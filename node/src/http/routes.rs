@@ -12,7 +12,6 @@ use super::{
 };
 use crate::figures::contest_query::NamedContest;
 use crate::front::answer::{self, JSON};
-use crate::front::policy::Disclosure::{OneUnit, Released};
 use crate::front::policy::{
     DESK, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC, PUBLIC_RESULTS, REPORT, SHEET, WORK,
 };
@@ -24,6 +23,7 @@ const EVENTS_SUMMARY: &str = "Server-sent events: `results` with the statewide f
     `alive`. The id is the number of leaves";
 const PAGE_CONTEST: &str =
     "The id of a contest, if the election has several; by default the whole election";
+const NAMED_SCOPES: &str = "true: also for the counties and units that earlier acts have named";
 const UNRELEASED: &str = "true: also figures that the publishers have not released";
 /// A call without a session gets 401.
 const SIGNED_IN: &[Option<&str>] = &[Some("session")];
@@ -87,7 +87,7 @@ fn public_log() -> Vec<Route> {
 /// The results in every form.
 fn results() -> Vec<Route> {
     vec![
-        Route::get("/v1/results", PUBLIC_RESULTS.disclosing(Released), results::results)
+        Route::get("/v1/results", PUBLIC_RESULTS.released(), results::results)
             .summary("The results of the night on each basis, by district, county and pool")
             .contest_query()
             .query(
@@ -98,7 +98,7 @@ fn results() -> Vec<Route> {
             .query("units", Flag, "true: also every unit that has reported")
             .query("unreleased", Flag, UNRELEASED)
             .json("ResultsSnapshot"),
-        Route::get("/v1/results/events", EVENTS.disclosing(Released), events::results)
+        Route::get("/v1/results/events", EVENTS.released(), events::results)
             .summary(EVENTS_SUMMARY)
             .contest_query()
             .query("unreleased", Flag, UNRELEASED)
@@ -117,7 +117,7 @@ fn results() -> Vec<Route> {
             .summary("The state of every unit's paper, and whether unchecked units could change an outcome")
             .query("unreleased", Flag, UNRELEASED)
             .json("Canvass"),
-        Route::get("/v1/timeline", PUBLIC_RESULTS.disclosing(Released), results::timeline)
+        Route::get("/v1/timeline", PUBLIC_RESULTS.released(), results::timeline)
             .summary(
                 "The course of the night: reported units by time, and changes of recorded figures",
             )
@@ -149,14 +149,10 @@ fn results() -> Vec<Route> {
 fn results_page() -> Vec<Route> {
     let document = |path, document| {
         let handler = move |NamedContest(contest), state| page::document(document, contest, state);
-        Route::get(path, PUBLIC_RESULTS.disclosing(Released), handler).query(
-            "contest",
-            Text,
-            PAGE_CONTEST,
-        )
+        Route::get(path, PUBLIC_RESULTS.released(), handler).query("contest", Text, PAGE_CONTEST)
     };
     vec![
-        Route::get("/v1/contests", PUBLIC_RESULTS.disclosing(Released), |state| {
+        Route::get("/v1/contests", PUBLIC_RESULTS.released(), |state| {
             page::document(Document::Contests, None, state)
         })
         .summary("The contests of the election, each with its precincts and its leader by the published figures")
@@ -164,7 +160,7 @@ fn results_page() -> Vec<Route> {
         document("/v1/page/totals", Document::Totals)
             .summary("For the results page: the published totals, and how many precincts are in")
             .json("PageTotals"),
-        Route::get("/v1/page/events", EVENTS.disclosing(Released), events::page)
+        Route::get("/v1/page/events", EVENTS.released(), events::page)
             .summary("For the results page: the totals as server-sent events")
             .query("contest", Text, PAGE_CONTEST)
             .returns(&[200], "text/event-stream", Text),
@@ -185,7 +181,7 @@ fn results_page() -> Vec<Route> {
             .json("PagePrecincts"),
         Route::get(
             "/v1/page/precinct/{unit}",
-            PUBLIC_RESULTS.disclosing(Released),
+            PUBLIC_RESULTS.released(),
             page::precinct,
         )
         .summary("For the results page: one unit, with its sheet if it is published")
@@ -212,18 +208,14 @@ fn units() -> Vec<Route> {
             .query("search", Text, "Words in its name, id or county")
             .query("contest", Text, "Only units that have this contest")
             .list("UnitRow"),
-        Route::get(
-            "/v1/units/{unit}",
-            PUBLIC_RESULTS.disclosing(OneUnit),
-            units::unit,
-        )
-        .summary("All records of one unit, with the signed notes behind them")
-        .query(
-            "contest",
-            Text,
-            "Only the figures of this contest; by default all, with ids such as `governor.ash`",
-        )
-        .json("Unit"),
+        Route::get("/v1/units/{unit}", PUBLIC_RESULTS.one_unit(), units::unit)
+            .summary("All records of one unit, with the signed notes behind them")
+            .query(
+                "contest",
+                Text,
+                "Only the figures of this contest; by default all, with ids such as `governor.ash`",
+            )
+            .json("Unit"),
         Route::get("/v1/scans/{image}", PUBLIC_RESULTS, scans::scan)
             .summary("A released copy of a paper sheet, on which names are covered")
             .bytes(&COPY_MEDIA_TYPES),
@@ -253,7 +245,7 @@ fn reports() -> Vec<Route> {
             .returns(&[403, 413, 503], TEXT, Text),
         Route::get(
             "/v1/receipts/{handle}",
-            REPORT.disclosing(OneUnit),
+            REPORT.one_unit(),
             receipts::receipt,
         )
         .summary("A leaf's receipt; JSON for clients that accept only JSON")
@@ -323,11 +315,7 @@ fn previews() -> Vec<Route> {
                 "The id of a county; without it and `unit`, the whole election",
             )
             .query("unit", Text, "The id of a precinct or satellite")
-            .query(
-                "named",
-                Flag,
-                "true: also for the counties and units that earlier acts have named",
-            )
+            .query("named", Flag, NAMED_SCOPES)
     };
     vec![
         with_act_query(Route::get(
@@ -353,11 +341,7 @@ fn previews() -> Vec<Route> {
                 Text,
                 "The text of the act, without signatures; by default none",
             )
-            .query(
-                "named",
-                Flag,
-                "true: also for the counties and units that earlier acts have named",
-            )
+            .query("named", Flag, NAMED_SCOPES)
             .query("new", Flag, "true: nobody has signed the act yet")
             .json("ActEffect"),
         Route::get("/v1/headquarters/totals", DESK, preview::totals)

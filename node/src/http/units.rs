@@ -100,18 +100,14 @@ pub(super) async fn unit(
         None => unknown_unit(&unit),
         Some(id) => Problem::not_found(format!("the contest `{id}` has no unit `{unit}`")),
     })?;
-    let head = trace
-        .head
-        .take()
-        .and_then(|head| read_head(&head))
-        .map(HeadJson::from);
+    let head = trace.head.take().and_then(|head| read_head(&head));
     let result = trace.result.take().unwrap_or_default();
     let scans = core.read_tables(ReadFor::Public, move |_, tables| {
         scans::released_scans(tables, &id)
     });
     let unit = UnitJson {
         trace,
-        head,
+        head: head.map(HeadJson::from),
         result,
         scans: scans.await?,
     };
@@ -179,11 +175,13 @@ pub(super) async fn sheet(
         let Some(unit) = roster.unit(&id) else {
             return Ok(None);
         };
-        let active = core.manifests.at(view, view.tree_size()?)?;
+        let active = core.manifests.current(view)?;
         let size = unit.size();
         let opens = active.as_ref().map_or(0, |it| it.manifest.opens.get());
         let rehearsal = active.is_some_and(|active| active.is_rehearsal());
         let has_award = rules.award().is_some();
+        let (head, settled) = (view.head(&id)?, view.is_settled(unit)?);
+        let suspended = view.suspended_keys(&id)?;
         Ok(Some(SheetJson {
             election: core.whoami.election.clone(),
             genesis: b64::encode_hash(&core.whoami.genesis),
@@ -201,13 +199,9 @@ pub(super) async fn sheet(
             delegates: size.filter(|_| has_award),
             voters: size.filter(|_| !has_award),
             rules: rules.of_unit(unit).to_string(),
-            head: view.head(&id)?.map(HeadJson::from),
-            settled: view.is_settled(unit)?,
-            suspended: (view
-                .suspended_keys(&id)?
-                .iter()
-                .map(|key| key.id.to_string()))
-            .collect(),
+            head: head.map(HeadJson::from),
+            settled,
+            suspended: suspended.iter().map(|key| key.id.to_string()).collect(),
             closed: view.closed()?.is_some(),
             certified: view.has_certification()?,
             embargoed: view.is_embargoed()?,
@@ -235,13 +229,10 @@ pub(super) async fn card(
     let found = core.read_as(ReadFor::Chair, move |_, view| {
         view.key_on_card(public_key.as_bytes())
     });
-    let key = found
-        .await?
-        .ok_or_else(|| Problem::not_found("no unit of this election has this key"))?;
-    let owner = CardOwner {
-        name: key.name.to_string(),
-    };
-    Ok(answer::json(&owner))
+    let key = found.await?;
+    let key = key.ok_or_else(|| Problem::not_found("no unit of this election has this key"))?;
+    let name = key.name.to_string();
+    Ok(answer::json(&CardOwner { name }))
 }
 
 fn unknown_unit(unit: &str) -> Problem {

@@ -28,13 +28,8 @@ pub(super) async fn record(
         Answer::Done { .. } => None,
     };
     let is_supervised = !matches!(event, DeskAccess::SignedIn | DeskAccess::Refused);
-    write(
-        core,
-        event,
-        card.ok().flatten(),
-        reason,
-        caller.filter(|_| is_supervised),
-    );
+    let supervisor = caller.filter(|_| is_supervised);
+    write(core, event, card.ok().flatten(), reason, supervisor);
 }
 
 /// Logs an event that no command follows.

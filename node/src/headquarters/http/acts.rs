@@ -17,15 +17,14 @@ use telemetry::{DeskAccess, Lane};
 
 use super::desk::{CallerKind, desk_response};
 use super::refused::refused;
+use super::sign_in::{self, CommandWithSession};
 use super::waiting::WaitingCache;
-use super::{access_log, lookups, sign_in, signed_in};
+use super::{access_log, lookups, signed_in};
 use crate::Core;
 use crate::consensus::barrier;
-use crate::front::Caller;
-use crate::front::answer;
 use crate::front::claim::session;
-use crate::front::networks;
 use crate::front::problem::Problem;
+use crate::front::{Caller, answer, networks};
 use crate::headquarters::security_keys::Challenges;
 use crate::headquarters::work;
 
@@ -58,8 +57,7 @@ pub(crate) async fn act(
         networks::check(&core.desks, &extensions)?;
     }
     if let DeskRequest::Card { key, card } = &request {
-        let known_card = sign_in::card(&core, key, card).await?;
-        return Ok(answer::json(&known_card));
+        return Ok(answer::json(&sign_in::card(&core, key, card).await?));
     }
     if let DeskRequest::FindCode { code, unit } = request {
         return lookups::find_code(&core, &headers, code, unit).await;
@@ -176,10 +174,8 @@ async fn security_keys(
     number: PersonNumber,
 ) -> Result<Vec<SecurityKey>, Problem> {
     let person = work::read(core, move |work| work.person(number)).await?;
-    Ok(person
-        .iter()
-        .flat_map(Person::parsed_security_keys)
-        .collect())
+    let keys = person.iter().flat_map(Person::parsed_security_keys);
+    Ok(keys.collect())
 }
 
 /// The command for the log, with hashes instead of secrets, and the session that it starts or continues.
@@ -188,7 +184,7 @@ async fn to_command(
     challenges: &Challenges,
     request: DeskRequest,
     session: Option<SecretHash>,
-) -> Result<(Command, Option<SecretHash>), Problem> {
+) -> Result<CommandWithSession, Problem> {
     Ok(match request {
         DeskRequest::SignIn {
             card,
@@ -255,10 +251,7 @@ async fn check_touch(
 ) -> Result<(), Problem> {
     let keys = security_keys(core, number).await?;
     let has_answered = |key| challenges.is_answered(touch, key, Instant::now());
-    if keys
-        .iter()
-        .any(|key| key.id == touch.id && has_answered(key))
-    {
+    if keys.iter().any(|it| it.id == touch.id && has_answered(it)) {
         return Ok(());
     }
     let reason = Some(Refusal::BadSignature.code());
@@ -271,7 +264,7 @@ fn vouched_command(
     person: PersonNumber,
     session: SecretHash,
     station: String,
-) -> (Command, Option<SecretHash>) {
+) -> CommandWithSession {
     let hash = Some(session.clone());
     let command = Command::Vouched {
         person,
@@ -294,10 +287,7 @@ fn touch_error() -> Problem {
 }
 
 /// The command for an action of a signed-in person.
-fn session_command(
-    session: Option<SecretHash>,
-    act: Act,
-) -> Result<(Command, Option<SecretHash>), Problem> {
+fn session_command(session: Option<SecretHash>, act: Act) -> Result<CommandWithSession, Problem> {
     let session = session.ok_or(Refusal::SignedOut)?;
     let command = Command::Act {
         session: session.clone(),
@@ -318,7 +308,7 @@ fn pin_sign_in(
     pin: &str,
     session: &str,
     station: String,
-) -> Result<(Command, Option<SecretHash>), Problem> {
+) -> Result<CommandWithSession, Problem> {
     let card = VoucherCode::parse(card)
         .map_err(|error| Problem::invalid(format!("the code of the card was misread: {error}")))?
         .to_string();

@@ -11,11 +11,10 @@ use headquarters::{CallStatus, EnteredReport, Headquarters, MessageToChair};
 use ledger::View;
 
 use super::waiting::WaitingCache;
-use crate::front::Caller;
-use crate::front::answer;
 use crate::front::claim::signed_request;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
+use crate::front::{Caller, answer};
 use crate::{Core, ReadFor};
 
 /// `GET /v1/units/{unit}/call`. A caller without a signed request, such as a page of an earlier release, gets an empty

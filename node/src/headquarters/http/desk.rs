@@ -18,10 +18,9 @@ use receipt::leaf::Role as KeyRole;
 use super::waiting::WaitingCache;
 use crate::caching::CONFIRMED_AGO;
 use crate::figures::snapshot::confirmed_ms_ago;
-use crate::front::answer;
 use crate::front::claim::session;
-use crate::front::networks;
 use crate::front::problem::Problem;
+use crate::front::{answer, networks};
 use crate::headquarters::erase;
 use crate::{Core, ReadFor};
 
@@ -69,7 +68,7 @@ pub(super) async fn desk_response(
             Some(session) => work.signed_in(&session)?,
             None => None,
         };
-        let active = core.manifests.at(&view, view.tree_size()?)?;
+        let active = core.manifests.current(&view)?;
         let mut desk = Desk {
             election: core.whoami.election.clone(),
             genesis: b64::encode_hash(&core.whoami.genesis),

@@ -34,23 +34,15 @@ pub(crate) async fn upload_part(
     Path((image, offset)): Path<(String, u64)>,
     body: Bytes,
 ) -> Result<Response, Problem> {
-    let progress = match append_part(&core, image_hash(&image)?, offset, body).await? {
-        UploadState::Part(bytes) => UploadProgress {
-            bytes,
-            stored: false,
-        },
-        UploadState::Stored => UploadProgress {
-            bytes: 0,
-            stored: true,
-        },
+    let (bytes, stored) = match append_part(&core, image_hash(&image)?, offset, body).await? {
+        UploadState::Part(bytes) => (bytes, false),
+        UploadState::Stored => (0, true),
         UploadState::Wrong => {
-            return Err(Problem::new(
-                StatusCode::UNPROCESSABLE_ENTITY,
-                "other bytes came than were announced; send the image from its beginning",
-            ));
+            let message = "other bytes came than were announced; send the image from its beginning";
+            return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, message));
         }
     };
-    Ok(answer::json(&progress))
+    Ok(answer::json(&UploadProgress { bytes, stored }))
 }
 
 /// `GET /v1/images/{image}`: for signed-in people and registrars only, because a photograph may show names.
@@ -80,10 +72,8 @@ pub(crate) async fn image(
 /// Refuses callers who are not signed in at headquarters.
 pub(super) fn check_viewer(SignedIn(person): &SignedIn) -> Result<(), Problem> {
     if person.is_none() {
-        return Err(Problem::new(
-            StatusCode::UNAUTHORIZED,
-            "photographs are shown to people who are signed in at headquarters",
-        ));
+        let message = "photographs are shown to people who are signed in at headquarters";
+        return Err(Problem::new(StatusCode::UNAUTHORIZED, message));
     }
     Ok(())
 }

@@ -149,11 +149,8 @@ pub(crate) async fn totals(State(core): State<Arc<Core>>) -> Result<Response, Pr
             Some(_) | None => None,
         })
     });
-    match newest.await? {
-        Some(totals) => Ok(answer::json(&totals)),
-        None => Err(Problem::new(
-            StatusCode::CONFLICT,
-            "results have changed since the last totals in the log; close the night again first",
-        )),
-    }
+    let message =
+        "results have changed since the last totals in the log; close the night again first";
+    let totals = newest.await?.map(|totals| answer::json(&totals));
+    totals.ok_or_else(|| Problem::new(StatusCode::CONFLICT, message))
 }

@@ -70,11 +70,8 @@ pub(crate) async fn scan(
 ) -> Response {
     let answer = released_copy(core, &image, &headers).await.into_response();
     let is_cacheable = answer.status() == StatusCode::NOT_FOUND || answer.status().as_u16() < 400;
-    (
-        published.with_cache_control(is_cacheable.then_some(SHORT_CACHE)),
-        answer,
-    )
-        .into_response()
+    let cache_control = is_cacheable.then_some(SHORT_CACHE);
+    (published.with_cache_control(cache_control), answer).into_response()
 }
 
 async fn released_copy(
@@ -103,11 +100,10 @@ fn released_media_type<T: Tables>(tables: &T, copy: &Hash) -> Result<Option<&'st
     let Some(scan) = work.scan_of_copy(&b64::encode_hash(copy))? else {
         return Ok(None);
     };
-    let unit = UnitId::parse(&scan.unit).ok();
-    let release = match unit {
-        Some(unit) => View::new(tables).released(&unit)?,
-        None => None,
+    let Ok(unit) = UnitId::parse(&scan.unit) else {
+        return Ok(None);
     };
+    let release = View::new(tables).released(&unit)?;
     let released = scan.released.filter(|_| release == Some(Release::Released));
     let content_type = released.map(|released| released.copy.media_type);
     let mut allowed = COPY_MEDIA_TYPES.into_iter();

@@ -12,14 +12,13 @@ use receipt::leaf::Channel;
 use serde::Serialize;
 
 use super::signed_in::SignedIn;
-use crate::Core;
-use crate::ReadFor;
 use crate::figures::papers::PaperCache;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::figures::unit::UnitRow;
 use crate::front::answer;
 use crate::front::problem::Problem;
 use crate::headquarters::work;
+use crate::{Core, ReadFor};
 
 /// One sheet in the list.
 #[derive(Serialize)]

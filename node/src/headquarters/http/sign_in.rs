@@ -16,12 +16,15 @@ use crate::consensus::barrier;
 use crate::front::problem::Problem;
 use crate::headquarters::work;
 
+/// A command for the log, and the session that it starts or continues.
+pub(super) type CommandWithSession = (Command, Option<SecretHash>);
+
 /// The command for a card, and the session that it starts.
 pub(super) async fn with_card(
     core: &Arc<Core>,
     note: String,
     card: SecretHash,
-) -> Result<(Command, Option<SecretHash>), Problem> {
+) -> Result<CommandWithSession, Problem> {
     let signed = SignedNote::parse(note.as_bytes());
     let signed = signed.map_err(|error| Problem::invalid(error.to_string()))?;
     let sign_in = parse_signed_text::<NewSession>(signed.text()).ok_or(Refusal::BadSignature)?;
@@ -43,10 +46,7 @@ pub(super) async fn with_card(
 }
 
 /// The command for a security key, and the session that it starts.
-pub(super) fn with_security_key(
-    text: String,
-    touch: Touch,
-) -> Result<(Command, Option<SecretHash>), Problem> {
+pub(super) fn with_security_key(text: String, touch: Touch) -> Result<CommandWithSession, Problem> {
     let sign_in = parse_signed_text::<NewSession>(&text).ok_or(Refusal::BadSignature)?;
     Ok((Command::ProvenTouch { text, touch }, Some(sign_in.session)))
 }

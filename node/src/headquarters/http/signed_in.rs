@@ -34,10 +34,10 @@ pub(super) async fn person(
     core: &Arc<Core>,
     headers: &HeaderMap,
 ) -> Result<Option<Person>, Problem> {
-    let holder = match session(headers) {
-        Some(session) => with_key(core, session).await?,
-        None => None,
+    let Some(session) = session(headers) else {
+        return Ok(None);
     };
+    let holder = with_key(core, session).await?;
     let holder = holder.filter(|(_, key)| *key != KeyStatus::Revoked);
     Ok(holder.map(|(person, _)| person))
 }
