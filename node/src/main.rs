@@ -76,13 +76,9 @@ fn main() -> ExitCode {
     let options = match Options::try_parse() {
         Ok(options) => options,
         Err(error) => {
-            let asked_for_help = !error.use_stderr();
             let _ = error.print();
-            return if asked_for_help {
-                ExitCode::SUCCESS
-            } else {
-                ExitCode::from(USAGE_EXIT_CODE)
-            };
+            let asked_for_help = !error.use_stderr();
+            return ExitCode::from(if asked_for_help { 0 } else { USAGE_EXIT_CODE });
         }
     };
     match run(&options) {
@@ -125,10 +121,8 @@ fn run_allowed_build(installed: &str, allowed: &[String]) {
         .args(std::env::args_os().skip(1))
         .env(EXEC_COUNT_VAR, exec_count.saturating_add(1).to_string())
         .exec();
-    print_error(
-        Priority::Error,
-        &format!("cannot run `{}`: {exec_error}", program.display()),
-    );
+    let message = format!("cannot run `{}`: {exec_error}", program.display());
+    print_error(Priority::Error, &message);
 }
 
 /// Writes one line to standard error, which may be the journal. The process must end even if that is not read.

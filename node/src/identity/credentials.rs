@@ -71,10 +71,7 @@ impl Credentials {
         let expiry = &metrics.certificate_expiry;
         expiry.set(CertificateUse::Api, api_expires);
         expiry.set(CertificateUse::Peers, credentials.expires);
-        let hashes = [
-            hash_files(&api_files(&api)),
-            hash_files(&peer_files(&peers)),
-        ];
+        let hashes = [hash_api_files(&api), hash_peer_files(&peers)];
         Ok(Self {
             name: credentials.name.clone(),
             api,
@@ -83,7 +80,7 @@ impl Credentials {
             clock,
             metrics,
             api_identity: TlsIdentity::new(api_certificate),
-            peers_identity: TlsIdentity::new(credentials.server()),
+            peers_identity: TlsIdentity::new(credentials.server.clone()),
             hashes: Mutex::new(hashes.map(|hash| FileHashes {
                 tried: hash,
                 last: hash,
@@ -97,9 +94,8 @@ impl Credentials {
         loop {
             tick.tick().await;
             let credentials = Arc::clone(&self);
-            let _result =
-                blocking::run(move || credentials.reload_if_changed(ReloadTiming::WhenStable))
-                    .await;
+            let reload = move || credentials.reload_if_changed(ReloadTiming::WhenStable);
+            let _result = blocking::run(reload).await;
         }
     }
 
@@ -111,10 +107,10 @@ impl Credentials {
     fn reload_if_changed(&self, timing: ReloadTiming) {
         let mut hashes = lock(&self.hashes);
         let [api, peers] = &mut *hashes;
-        if api.is_due(hash_files(&api_files(&self.api)), timing) {
+        if api.is_due(hash_api_files(&self.api), timing) {
             self.log_reload(CertificateUse::Api, self.reload_api());
         }
-        if peers.is_due(hash_files(&peer_files(&self.peers)), timing) {
+        if peers.is_due(hash_peer_files(&self.peers), timing) {
             self.log_reload(CertificateUse::Peers, self.reload_peers());
         }
     }
@@ -135,8 +131,8 @@ impl Credentials {
             return Err(StartError::credential("peer certificate", file, &reason));
         }
         self.check_not_expired(credentials.expires, &self.peers.certificate)?;
-        self.peers_identity.replace(credentials.server());
-        self.transport.renew(&credentials.client());
+        self.peers_identity.replace(credentials.server);
+        self.transport.renew(&credentials.client);
         Ok(credentials.expires)
     }
 
@@ -144,11 +140,8 @@ impl Credentials {
         if expires > self.clock.seconds().get() {
             return Ok(());
         }
-        Err(StartError::credential(
-            "certificate",
-            file,
-            "has expired already",
-        ))
+        let reason = "has expired already";
+        Err(StartError::credential("certificate", file, reason))
     }
 
     fn log_reload(&self, usage: CertificateUse, result: Result<u64, StartError>) {
@@ -180,12 +173,12 @@ impl FileHashes {
     }
 }
 
-fn api_files(api: &Api) -> [&PathBuf; 2] {
-    [&api.certificate, &api.key]
+fn hash_api_files(api: &Api) -> Hash {
+    hash_files(&[&api.certificate, &api.key])
 }
 
-fn peer_files(peers: &Peers) -> [&PathBuf; 3] {
-    [&peers.certificate, &peers.key, &peers.ca]
+fn hash_peer_files(peers: &Peers) -> Hash {
+    hash_files(&[&peers.certificate, &peers.key, &peers.ca])
 }
 
 /// A hash of the files' contents. A file that cannot be read counts as empty.

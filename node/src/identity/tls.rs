@@ -45,10 +45,8 @@ impl TlsIdentity {
 
     /// The newest certificate.
     pub(crate) fn current(&self) -> ActiveCertificate {
-        self.0
-            .read()
-            .unwrap_or_else(PoisonError::into_inner)
-            .clone()
+        let current = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        current.clone()
     }
 
     /// Replaces the certificate for new connections.
@@ -62,8 +60,10 @@ pub(crate) struct PeerCredentials {
     pub(crate) name: PeerName,
     /// When the certificate expires, in Unix seconds.
     pub(crate) expires: u64,
-    server: ActiveCertificate,
-    client: PeerTls,
+    /// For the peers' listener. Callers must have a certificate of the same authority.
+    pub(crate) server: ActiveCertificate,
+    /// For calls to the other nodes.
+    pub(crate) client: PeerTls,
 }
 
 /// The public listener's certificate with its key, and when it expires, in Unix seconds.
@@ -74,7 +74,7 @@ pub(crate) fn load_api(
     let unusable = |file, reason: String| StartError::credential("api certificate", file, &reason);
     let chain = read_chain(&config.certificate, "api certificate")?;
     let expires = expiry(&chain, &config.certificate)?;
-    let hosts = chain.first().map(hosts).unwrap_or_default().into();
+    let hosts = chain.first().and_then(hosts).unwrap_or_default().into();
     let key = exposure.read("api key", &config.key)?;
     let key = PrivateKeyDer::from_pem_slice(key.bytes())
         .map_err(|error| unusable(&config.key, error.to_string()))?;
@@ -113,16 +113,6 @@ impl PeerCredentials {
                 key_pem: key.bytes().to_vec(),
             },
         })
-    }
-
-    /// For the peers' listener. Callers must have a certificate of the same authority.
-    pub(crate) fn server(&self) -> ActiveCertificate {
-        self.server.clone()
-    }
-
-    /// For calls to the other nodes.
-    pub(crate) fn client(&self) -> PeerTls {
-        self.client.clone()
     }
 }
 
@@ -165,23 +155,20 @@ pub(crate) fn peer_name(certificate: &CertificateDer<'_>) -> Option<PeerName> {
 }
 
 /// The host names and addresses in a certificate.
-fn hosts(certificate: &CertificateDer<'static>) -> Vec<String> {
-    let read_hosts = || {
-        let (_, parsed) = X509Certificate::from_der(certificate).ok()?;
-        let names = parsed.subject_alternative_name().ok()??;
-        let hosts = names.value.general_names.iter();
-        let hosts = hosts.filter_map(|name| {
-            if let GeneralName::DNSName(name) = name {
-                Some((*name).to_owned())
-            } else if let GeneralName::IPAddress(bytes) = name {
-                format_ip(bytes)
-            } else {
-                None
-            }
-        });
-        Some(hosts.collect())
-    };
-    read_hosts().unwrap_or_default()
+fn hosts(certificate: &CertificateDer<'static>) -> Option<Vec<String>> {
+    let (_, parsed) = X509Certificate::from_der(certificate).ok()?;
+    let names = parsed.subject_alternative_name().ok()??;
+    let hosts = names.value.general_names.iter();
+    let hosts = hosts.filter_map(|name| {
+        if let GeneralName::DNSName(name) = name {
+            Some((*name).to_owned())
+        } else if let GeneralName::IPAddress(bytes) = name {
+            format_ip(bytes)
+        } else {
+            None
+        }
+    });
+    Some(hosts.collect())
 }
 
 /// An IP address in the form that browsers use.
@@ -208,11 +195,8 @@ fn read_chain(file: &Path, what: &'static str) -> Result<Vec<CertificateDer<'sta
         .and_then(Iterator::collect)
         .map_err(|error| StartError::credential(what, file, &error))?;
     if chain.is_empty() {
-        return Err(StartError::credential(
-            what,
-            file,
-            "contains no certificate",
-        ));
+        let reason = "contains no certificate";
+        return Err(StartError::credential(what, file, reason));
     }
     Ok(chain)
 }

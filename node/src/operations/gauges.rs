@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use headquarters::{Headquarters, Queue};
 use replica::{ReplicaStatus, Role};
-use telemetry::{Standing, WorkQueue};
+use telemetry::{Level, Standing, WorkQueue};
 
 use crate::figures::embargo;
 use crate::figures::progress::Progress;
@@ -22,51 +22,39 @@ const CHAIR_COUNT_SECONDS: u64 = 14 * 86_400;
 
 /// Sets every gauge to its current value.
 pub(crate) async fn measure(core: &Arc<Core>) {
-    let status = core.replica.status();
+    let (metrics, status) = (&core.metrics, core.replica.status());
     measure_consensus(core, &status);
-    core.metrics.store_free.set(free_bytes(core));
-    core.metrics.disk_stall.set(core.disk_stall());
+    metrics.store_free.set(free_bytes(core));
+    metrics.disk_stall.set(core.disk_stall());
     let applied = core.applied_size().get();
     let published = core.disk.checkpoints.newest_size().get();
-    core.metrics.tree_size.set(applied);
-    core.metrics
-        .checkpoint_size
-        .set(telemetry::Level::Receipt, published);
+    metrics.tree_size.set(applied);
+    metrics.checkpoint_size.set(Level::Receipt, published);
     let final_size = core.disk.checkpoints.newest_final_size().get();
-    core.metrics
-        .checkpoint_size
-        .set(telemetry::Level::Final, final_size);
-    core.metrics
-        .receipts_pending
-        .set(applied.saturating_sub(published));
-    let pending_since = observe_receipts(core);
-    core.metrics
-        .receipts_pending_since
-        .set(core.timestamp(pending_since));
-    core.metrics.clock.set(core.clock.seconds().get());
+    metrics.checkpoint_size.set(Level::Final, final_size);
+    let pending = applied.saturating_sub(published);
+    metrics.receipts_pending.set(pending);
+    let pending_since = core.timestamp(observe_receipts(core));
+    metrics.receipts_pending_since.set(pending_since);
+    metrics.clock.set(core.clock.seconds().get());
     let published = core.observed().published;
     let age = published.map(|at| core.uptime().saturating_sub(at));
-    core.metrics.checkpoint_age.set(age.unwrap_or_default());
-    core.metrics
-        .cosigning_stopped
-        .set(u64::from(core.disk.cosigner.stopped().is_some()));
+    metrics.checkpoint_age.set(age.unwrap_or_default());
+    let is_stopped = core.disk.cosigner.stopped().is_some();
+    metrics.cosigning_stopped.set(u64::from(is_stopped));
     let checks = readiness::checks(core);
-    core.metrics
-        .ready
-        .set(u64::from(readiness::all_passed(&checks)));
+    metrics.ready.set(u64::from(readiness::all_passed(&checks)));
     for check in checks {
         let failed = check.verdict != Readiness::Passed;
-        core.metrics.check_failed.set(check.name, u64::from(failed));
+        metrics.check_failed.set(check.name, u64::from(failed));
     }
     measure_units(core).await;
     measure_queues(core).await;
     measure_chairs(core).await;
-    if let Ok(embargo) = core
-        .read(|core, view| embargo::status(view, core.clock.seconds()))
-        .await
-    {
+    let reading = core.read(|core, view| embargo::status(view, core.clock.seconds()));
+    if let Ok(embargo) = reading.await {
         let overdue = embargo.map_or(0, |embargo| embargo.overdue_seconds);
-        core.metrics.embargo_overdue.set(overdue);
+        metrics.embargo_overdue.set(overdue);
     }
 }
 
@@ -93,11 +81,8 @@ async fn measure_chairs(core: &Arc<Core>) {
             (&metrics.chairs, county.chairs),
             (&metrics.chairs_opened, county.opened),
         ] {
-            gauge.set_pair(
-                &county.county,
-                &county.name,
-                i64::try_from(count).unwrap_or(i64::MAX),
-            );
+            let count = i64::try_from(count).unwrap_or(i64::MAX);
+            gauge.set_pair(&county.county, &county.name, count);
         }
     }
 }
@@ -127,18 +112,16 @@ async fn measure_queues(core: &Arc<Core>) {
 async fn measure_units(core: &Arc<Core>) {
     let read = core.read(|core, view| {
         let progress = Progress::read(view)?;
-        let active = core.manifests.at(view, view.tree_size()?)?;
+        let active = core.manifests.current(view)?;
         Ok((progress, progress.stalled_seconds(core, view)?, active))
     });
     if let Ok((progress, stalled, active)) = read.await {
         core.metrics.reports_stalled.set(stalled);
         let verified_or_held = progress.verified.saturating_add(progress.held);
+        let received = progress.reported.saturating_sub(verified_or_held);
         let counts = [
             (Standing::Silent, progress.missing()),
-            (
-                Standing::Received,
-                progress.reported.saturating_sub(verified_or_held),
-            ),
+            (Standing::Received, received),
             (Standing::Verified, progress.verified),
             (Standing::Held, progress.held),
         ];
@@ -151,9 +134,8 @@ async fn measure_units(core: &Arc<Core>) {
             } else {
                 "live"
             };
-            core.metrics
-                .election_info
-                .set_pair(&core.whoami.election, kind, 1);
+            let election = &core.whoami.election;
+            core.metrics.election_info.set_pair(election, kind, 1);
         }
     }
 }
@@ -197,10 +179,7 @@ fn measure_consensus(core: &Core, status: &ReplicaStatus) {
     ] {
         gauge.set(index.unwrap_or_default());
     }
-    let ack = status
-        .quorum_ack_ms_ago
-        .filter(|_| leads)
-        .unwrap_or_default();
+    let ack = status.quorum_ack_ms_ago.filter(|_| leads).unwrap_or(0);
     metrics.raft_quorum_ack_age.set(Duration::from_millis(ack));
     let links = core.replica.links();
     let is_reached = |voter| !links.fails(status.ordinal, voter);
@@ -214,12 +193,8 @@ fn measure_consensus(core: &Core, status: &ReplicaStatus) {
 }
 
 fn lag(status: &ReplicaStatus, peer: u64) -> u64 {
-    let peer_end = status
-        .matched
-        .get(&peer)
-        .copied()
-        .flatten()
-        .map_or(0, |index| index.saturating_add(1));
+    let matched = status.matched.get(&peer).copied().flatten();
+    let peer_end = matched.map_or(0, |index| index.saturating_add(1));
     let leader_end = status.last_log.map_or(0, |index| index.saturating_add(1));
     leader_end.saturating_sub(peer_end)
 }
@@ -242,22 +217,15 @@ fn quorum_margin(
     is_reached: impl Fn(u64) -> bool,
 ) -> i64 {
     let voters = status.members.voters.len();
-    let beyond_majority = |present: usize| {
-        i64::try_from(present)
-            .unwrap_or(i64::MAX)
-            .saturating_sub(i64::try_from(voters / 2 + 1).unwrap_or(i64::MAX))
-    };
+    let signed = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
+    let beyond_majority = |present| signed(present).saturating_sub(signed(voters / 2 + 1));
     if status.role != Role::Leader {
         return reachable.map_or(-1, |reachable| beyond_majority(reachable).max(0));
     }
     let is_present = |voter: &&u64| {
+        let silence = status.answered_ms_ago.get(*voter).copied().flatten();
         **voter == status.ordinal
-            || status
-                .answered_ms_ago
-                .get(*voter)
-                .copied()
-                .flatten()
-                .is_some_and(|ago| ago <= MAX_SILENCE_MS && is_reached(**voter))
+            || silence.is_some_and(|ago| ago <= MAX_SILENCE_MS && is_reached(**voter))
     };
     beyond_majority(status.members.voters.iter().filter(is_present).count())
 }

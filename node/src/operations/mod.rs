@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::extract::{Query, State};
-use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
+use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use merkle::{Hash, sha256};
@@ -54,10 +54,8 @@ impl MetricsToken {
     }
 
     fn is_in(self, headers: &HeaderMap) -> bool {
-        let bearer = headers
-            .get(header::AUTHORIZATION)
-            .map(HeaderValue::as_bytes);
-        let bearer = bearer.and_then(|it| it.strip_prefix(b"Bearer "));
+        let authorization = headers.get(header::AUTHORIZATION);
+        let bearer = authorization.and_then(|it| it.as_bytes().strip_prefix(b"Bearer "));
         bearer.is_some_and(|token| sha256(token.trim_ascii()) == self.0)
     }
 }

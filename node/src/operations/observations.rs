@@ -155,9 +155,7 @@ impl Observations {
             let silence = self.clocks.last_contact_age(*voter, now);
             silence.is_some_and(|silence| silence <= PRESENCE_WINDOW)
         };
-        let present = voters
-            .iter()
-            .filter(|one| **one == own_id || is_present(one));
+        let present = voters.iter().filter(|it| **it == own_id || is_present(it));
         present.count()
     }
 

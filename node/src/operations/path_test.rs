@@ -136,9 +136,8 @@ async fn write_files(core: &Arc<Core>) -> bool {
             task_core.disk.checkpoints.write()?;
             Ok::<_, io::Error>(task_core.disk.cosigner.write_again()?)
         };
-        write()
-            .inspect_err(|error| task_core.fail_on_disk_error(error))
-            .is_ok()
+        let written = write().inspect_err(|error| task_core.fail_on_disk_error(error));
+        written.is_ok()
     });
     writing.await.unwrap_or(false)
 }

@@ -116,50 +116,32 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
     let status = core.replica.status();
     let initialized = !status.members.nodes.is_empty();
     let check = |name, verdict| ReadinessCheck { name, verdict };
-    let fail_if =
-        |name, has_failed, cause, why| check(name, Readiness::failed_if(has_failed, cause, why));
+    let is_stopping = core.draining.is_cancelled();
+    let running = Readiness::failed_if(is_stopping, Cause::Stopping, "shutting down");
+    let lost_directory = core.lost_directory.load(Ordering::Relaxed);
+    let directory = check_initialized(initialized, lost_directory, &core.whoami.id);
+    let lacks_vote = initialized && !status.members.voters.contains(&status.ordinal);
+    let member = Readiness::failed_if(lacks_vote, Cause::NoVote, "no vote");
+    let links = links::check(&core.replica.links(), &status);
+    let why = "this log was replaced by a recovery and continues under another origin";
+    let log = Readiness::failed_if(core.disk.retired.is_retired(), Cause::LogReplaced, why);
     vec![
-        fail_if(
-            NodeCheck::Running,
-            core.draining.is_cancelled(),
-            Cause::Stopping,
-            "shutting down",
-        ),
+        check(NodeCheck::Running, running),
         check(NodeCheck::TakingSubmissions, check_intake(core)),
         check(NodeCheck::Store, check_store(core)),
-        check(
-            NodeCheck::Initialized,
-            check_initialized(
-                initialized,
-                core.lost_directory.load(Ordering::Relaxed),
-                &core.whoami.id,
-            ),
-        ),
+        check(NodeCheck::Initialized, directory),
         check(NodeCheck::CaughtUp, check_caught_up(core, &status)),
-        fail_if(
-            NodeCheck::Member,
-            initialized && !status.members.voters.contains(&status.ordinal),
-            Cause::NoVote,
-            "no vote",
-        ),
+        check(NodeCheck::Member, member),
         check(NodeCheck::Cosigning, check_cosigning(core)),
         check(NodeCheck::Clock, ClockLead::measure(core).check()),
         check(NodeCheck::LogTime, log_time::check(core)),
         check(NodeCheck::Address, check_address(core, &status)),
-        check(
-            NodeCheck::Links,
-            links::check(&core.replica.links(), &status),
-        ),
+        check(NodeCheck::Links, links),
         check(NodeCheck::Certificates, check_expiry(core)),
         check(NodeCheck::Commits, check_commits(core, &status)),
         check(NodeCheck::Receipts, check_receipts(core)),
         check(NodeCheck::Build, check_build(core, &status)),
-        fail_if(
-            NodeCheck::Log,
-            core.disk.retired.is_retired(),
-            Cause::LogReplaced,
-            "this log was replaced by a recovery and continues under another origin",
-        ),
+        check(NodeCheck::Log, log),
         check(NodeCheck::Leader, check_leader(core, &status)),
         check(NodeCheck::LinearizableRead, check_read(core)),
     ]
@@ -208,19 +190,17 @@ fn check_intake(core: &Core) -> Readiness {
 /// A node without a log is new or has lost its data directory. If it lost the directory, the other members still expect
 /// the earlier one.
 fn check_initialized(initialized: bool, lost_directory: bool, id: &str) -> Readiness {
-    match (initialized, lost_directory) {
-        (true, _) => Readiness::Passed,
-        (false, false) => Readiness::Failed(
-            Cause::AwaitsInit,
-            "waits for `tally cluster init`".to_owned(),
-        ),
-        (false, true) => Readiness::Failed(
-            Cause::DirectoryLost,
-            format!(
-                "this node has lost its data directory and must be replaced: `tally cluster replace {id} --by SPARE`"
-            ),
-        ),
+    if initialized {
+        return Readiness::Passed;
     }
+    if !lost_directory {
+        let why = "waits for `tally cluster init`";
+        return Readiness::Failed(Cause::AwaitsInit, why.to_owned());
+    }
+    let why = format!(
+        "this node has lost its data directory and must be replaced: `tally cluster replace {id} --by SPARE`"
+    );
+    Readiness::Failed(Cause::DirectoryLost, why)
 }
 
 /// A node with a full, slow or stalled disk still serves reads, so it stays ready.
@@ -232,22 +212,14 @@ fn check_store(core: &Core) -> Readiness {
     } else if core.disk.log.stopped().is_some() {
         Readiness::Failed(Cause::DiskFailed, "the disk failed".to_owned())
     } else if core.admission.is_disk_full() {
-        Readiness::Warning(
-            Cause::DiskFull,
-            "the disk is nearly full; reports are refused".to_owned(),
-        )
+        let why = "the disk is nearly full; reports are refused";
+        Readiness::Warning(Cause::DiskFull, why.to_owned())
     } else if stall >= STALL_LIMIT {
-        let seconds = stall.as_secs();
-        Readiness::Warning(
-            Cause::DiskStalled,
-            format!("the disk has finished no write for {seconds} s"),
-        )
+        let why = format!("the disk has finished no write for {} s", stall.as_secs());
+        Readiness::Warning(Cause::DiskStalled, why)
     } else if flush >= SLOW_FLUSH {
-        let milliseconds = flush.as_millis();
-        Readiness::Warning(
-            Cause::DiskSlow,
-            format!("the disk takes {milliseconds} ms for a flush"),
-        )
+        let why = format!("the disk takes {} ms for a flush", flush.as_millis());
+        Readiness::Warning(Cause::DiskSlow, why)
     } else {
         Readiness::Passed
     }
@@ -256,21 +228,16 @@ fn check_store(core: &Core) -> Readiness {
 fn check_caught_up(core: &Core, status: &ReplicaStatus) -> Readiness {
     let applied = status.applied.unwrap_or_default();
     let observed = core.observed();
-    let committed = status
-        .committed
-        .unwrap_or_default()
-        .max(observed.committed());
+    let committed = status.committed.unwrap_or(0).max(observed.committed());
     // Under load, some entries are always in progress. If a leader has confirmed this node's state, none is missing.
     let stuck = observed.has_leader(core.uptime()) && observed.unconfirmed().is_some();
     check_lag(committed.saturating_sub(applied), stuck)
 }
 
 fn check_lag(entries: u64, stuck: bool) -> Readiness {
-    Readiness::failed_if(
-        entries > MAX_LAG || (stuck && entries > 0),
-        Cause::Behind,
-        &format!("{entries} entries behind the leader"),
-    )
+    let is_behind = entries > MAX_LAG || (stuck && entries > 0);
+    let why = format!("{entries} entries behind the leader");
+    Readiness::failed_if(is_behind, Cause::Behind, &why)
 }
 
 /// Whether this node signs the trees that cosigning rounds send it.
@@ -282,17 +249,12 @@ fn check_cosigning(core: &Core) -> Readiness {
     if let Ok(Some(active)) = core.active_manifest_now()
         && core.agreement(active.nodes().len()) != Stand::Sound
     {
-        return Readiness::Failed(
-            Cause::StateDisputed,
-            "another node has another tree or state, and no majority agrees with this node; see its log"
-                .to_owned(),
-        );
+        let why = "another node has another tree or state, and no majority agrees with this node; see its log";
+        return Readiness::Failed(Cause::StateDisputed, why.to_owned());
     }
     if ClockLead::measure(core).blocks_cosigning() {
-        return Readiness::Failed(
-            Cause::ClockAhead,
-            "signs nothing while its clock leads the others'".to_owned(),
-        );
+        let why = "signs nothing while its clock leads the others'";
+        return Readiness::Failed(Cause::ClockAhead, why.to_owned());
     }
     let refusal_streak = core.observed().refusal_streak();
     refusal_streak.map_or(Readiness::Passed, |(reason, duration)| {
@@ -327,19 +289,15 @@ fn check_refusals(reason: Refusal, seconds: u64) -> Readiness {
 fn check_build(core: &Core, status: &ReplicaStatus) -> Readiness {
     let (freeze, build) = (&core.disk.freeze, crate::build());
     if freeze.check_build(build).is_err() {
-        return Readiness::Warning(
-            Cause::BuildExcluded,
-            format!(
-                "the cluster is frozen at {}, and this is {build}: the node keeps running but cannot start again",
-                freeze.allowed().join(" and ")
-            ),
+        let allowed = freeze.allowed().join(" and ");
+        let why = format!(
+            "the cluster is frozen at {allowed}, and this is {build}: the node keeps running but cannot start again"
         );
+        return Readiness::Warning(Cause::BuildExcluded, why);
     }
-    Readiness::failed_if(
-        status.members.nodes.len() > 1 && !freeze.is_synced(),
-        Cause::BuildUnconfirmed,
-        "no other node has reported yet which builds may take part",
-    )
+    let is_unconfirmed = status.members.nodes.len() > 1 && !freeze.is_synced();
+    let why = "no other node has reported yet which builds may take part";
+    Readiness::failed_if(is_unconfirmed, Cause::BuildUnconfirmed, why)
 }
 
 fn check_address(core: &Core, status: &ReplicaStatus) -> Readiness {
@@ -363,11 +321,12 @@ fn compare_addresses(whoami: &Whoami, member: &PeerNode, is_unreachable: bool) -
             format!("`{section}.advertise` is {configured}, but the member list has {listed}")
         })
         .collect();
+    let moved = moved.join("; ");
     match (moved.is_empty(), is_unreachable) {
         (true, false) => Readiness::Passed,
         (false, false) => Readiness::Warning(
             Cause::AddressChanged,
-            format!("{}; start it there, or replace it", moved.join("; ")),
+            format!("{moved}; start it there, or replace it"),
         ),
         (true, true) => Readiness::Failed(
             Cause::Unreachable,
@@ -379,10 +338,7 @@ fn compare_addresses(whoami: &Whoami, member: &PeerNode, is_unreachable: bool) -
         ),
         (false, true) => Readiness::Failed(
             Cause::AddressChanged,
-            format!(
-                "{}; the others do not reach it: start it there, or replace it",
-                moved.join("; ")
-            ),
+            format!("{moved}; the others do not reach it: start it there, or replace it"),
         ),
     }
 }
@@ -408,19 +364,14 @@ fn check_expiry(core: &Core) -> Readiness {
 fn check_commits(core: &Core, status: &ReplicaStatus) -> Readiness {
     let (logged, now) = (status.last_log.unwrap_or_default(), core.uptime());
     let mut observed = core.observed();
-    let committed = observed
-        .committed()
-        .max(status.committed.unwrap_or_default());
+    let committed = status.committed.unwrap_or(0).max(observed.committed());
     let since = observed.uncommitted.update(logged, committed, now);
     let waited = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
     let (waiting, seconds) = (logged.saturating_sub(committed), waited.as_secs());
-    Readiness::failed_if(
-        waited >= STALL_LIMIT,
-        Cause::Uncommitted,
-        &format!(
-            "{waiting} entries wait, and no majority has stored one for {seconds} s; check the other nodes' disks and links"
-        ),
-    )
+    let why = format!(
+        "{waiting} entries wait, and no majority has stored one for {seconds} s; check the other nodes' disks and links"
+    );
+    Readiness::failed_if(waited >= STALL_LIMIT, Cause::Uncommitted, &why)
 }
 
 /// Warns about recorded reports that get no receipt. The node continues to accept others.
@@ -432,13 +383,11 @@ fn check_receipts(core: &Core) -> Readiness {
     }
     let published = core.disk.checkpoints.newest_size().get();
     let waiting = core.applied_size().get().saturating_sub(published);
-    Readiness::Warning(
-        Cause::ReceiptsPending,
-        format!(
-            "{waiting} recorded reports have waited {} s for a majority of cosignatures",
-            waited.as_secs()
-        ),
-    )
+    let seconds = waited.as_secs();
+    let why = format!(
+        "{waiting} recorded reports have waited {seconds} s for a majority of cosignatures"
+    );
+    Readiness::Warning(Cause::ReceiptsPending, why)
 }
 
 fn check_leader(core: &Core, status: &ReplicaStatus) -> Readiness {

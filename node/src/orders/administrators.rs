@@ -7,11 +7,8 @@ use receipt::leaf::Role;
 /// Whether an active administrator has signed, according to this state.
 pub(crate) fn have_signed<T: Tables>(view: &View<'_, T>, note: &SignedNote) -> Result<bool, Fault> {
     let keys = view.keys_of(Role::Admin)?;
-    let keys: Vec<VerifierKey> = keys
-        .iter()
-        .filter_map(|key| VerifierKey::parse(key).ok())
-        .collect();
-    Ok(signed_by(note, &keys))
+    let keys = keys.iter().filter_map(|key| VerifierKey::parse(key).ok());
+    Ok(signed_by(note, &keys.collect::<Vec<_>>()))
 }
 
 /// Whether one of these keys has signed.

@@ -44,10 +44,8 @@ pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder
         return Err(no_authority().into());
     }
     let text_hash = *note.text_hash().as_bytes();
-    if !core
-        .orders
-        .insert_new(text_hash, order.until, core.clock.seconds())
-    {
+    let now = core.clock.seconds();
+    if !core.orders.insert_new(text_hash, order.until, now) {
         let what = "this order was given before";
         let advice = "check the cluster's status and give a new one";
         return Err(OrderRefusal::new("order_seen", what, advice).into());
@@ -73,11 +71,10 @@ pub(crate) fn verify_founding(
     }
     let (order, note) = parse_order(core, bytes)?;
     if order.verb != OrderVerb::Found(members) {
-        return Err(OrderRefusal::new(
-            "other_members",
-            "the order does not found a cluster of these members",
-            "run `tally cluster init` again: a node may have another data directory by now",
-        ));
+        let what = "the order does not found a cluster of these members";
+        let advice =
+            "run `tally cluster init` again: a node may have another data directory by now";
+        return Err(OrderRefusal::new("other_members", what, advice));
     }
     let admins: Vec<VerifierKey> = manifest.keys_of(Role::Admin).cloned().collect();
     if signed_by(&note, &admins) {
@@ -109,12 +106,10 @@ pub(crate) async fn verify_succession(
     if signed_by(&note, &remaining.await?) {
         return Ok(());
     }
-    Err(OrderRefusal::new(
-        "no_authority",
-        "the recovered log has revoked or replaced the administrator who ordered its succession",
-        "run `tally recover start` again with the key of an active administrator",
-    )
-    .into())
+    let what =
+        "the recovered log has revoked or replaced the administrator who ordered its succession";
+    let advice = "run `tally recover start` again with the key of an active administrator";
+    Err(OrderRefusal::new("no_authority", what, advice).into())
 }
 
 /// Checks the order by which this node's empty directory was added. Only the versions that came with the order can be
@@ -131,11 +126,9 @@ pub(crate) fn verify_join(
         ..
     } = &order.verb
     else {
-        return Err(OrderRefusal::new(
-            "no_join",
-            "this order adds no node",
-            "use the order that `tally cluster add` returned",
-        ));
+        let what = "this order adds no node";
+        let advice = "use the order that `tally cluster add` returned";
+        return Err(OrderRefusal::new("no_join", what, advice));
     };
     let own_incarnation = core.disk.incarnation.to_string();
     if *ordinal != core.whoami.ordinal || *incarnation != own_incarnation {
@@ -156,18 +149,15 @@ pub(crate) fn verify_join(
     let admins: Vec<VerifierKey> = manifest.keys_of(Role::Admin).cloned().collect();
     let log_keys: Vec<VerifierKey> = manifest.nodes.iter().map(|line| line.log.clone()).collect();
     if !signed_by(&note, &admins) || !signed_by(&note, &log_keys) {
-        return Err(OrderRefusal::new(
-            "not_countersigned",
-            "an administrator of the manifest and a node of it must both have signed the order",
-            "sign with an administrator's key that the manifest names, and run `add` again",
-        ));
+        let what =
+            "an administrator of the manifest and a node of it must both have signed the order";
+        let advice =
+            "sign with an administrator's key that the manifest names, and run `add` again";
+        return Err(OrderRefusal::new("not_countersigned", what, advice));
     }
     whoami::check_node_line(&core.whoami, &core.disk.public, manifest).map_err(|error| {
-        OrderRefusal::new(
-            "no_line",
-            error.to_string(),
-            "start the node that the manifest names",
-        )
+        let advice = "start the node that the manifest names";
+        OrderRefusal::new("no_line", error.to_string(), advice)
     })
 }
 
@@ -187,22 +177,16 @@ fn parse_order(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRe
 }
 
 pub(super) fn malformed(what: String) -> OrderRefusal {
-    OrderRefusal::new(
-        "malformed",
-        what,
-        "give the order with this version's `tally`",
-    )
+    let advice = "give the order with this version's `tally`";
+    OrderRefusal::new("malformed", what, advice)
 }
 
 pub(super) fn check_election(core: &Core, header: &Header) -> Result<(), OrderRefusal> {
-    let election = header.election.to_string();
-    if header.genesis != Some(core.whoami.genesis) || election != core.whoami.election {
+    let election = &core.whoami.election;
+    if header.genesis != Some(core.whoami.genesis) || header.election.as_str() != election {
         return Err(OrderRefusal::new(
             "other_election",
-            format!(
-                "the order is for another election; this node belongs to {}",
-                core.whoami.election
-            ),
+            format!("the order is for another election; this node belongs to {election}"),
             "use the bundle and the keys of this election",
         ));
     }
@@ -211,22 +195,20 @@ pub(super) fn check_election(core: &Core, header: &Header) -> Result<(), OrderRe
 
 fn check_expiry(until: UnixSeconds, now: UnixSeconds) -> Result<(), OrderRefusal> {
     let remaining = until.get().checked_sub(now.get());
-    match remaining {
-        Some(remaining) if remaining <= MAX_AGE_SECONDS => Ok(()),
-        Some(_) | None => Err(OrderRefusal::new(
+    if remaining.is_none_or(|remaining| remaining > MAX_AGE_SECONDS) {
+        return Err(OrderRefusal::new(
             "out_of_time",
             format!("the order is valid until {until}, and this node's clock shows {now}"),
             "compare the clocks of the two machines and give the order again",
-        )),
+        ));
     }
+    Ok(())
 }
 
 pub(super) fn no_authority() -> OrderRefusal {
-    OrderRefusal::new(
-        "no_authority",
-        "no active administrator has signed the order",
-        "sign with an administrator's key that was not revoked",
-    )
+    let what = "no active administrator has signed the order";
+    let advice = "sign with an administrator's key that was not revoked";
+    OrderRefusal::new("no_authority", what, advice)
 }
 
 #[cfg(test)]

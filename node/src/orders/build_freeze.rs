@@ -45,16 +45,12 @@ impl SignedFreeze {
 impl StoredFreeze {
     /// Reads the freeze from this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, StartError> {
-        let stored =
-            match file.read_sealed()? {
-                None => None,
-                Some(text) => Some(SignedFreeze::parse(text.as_bytes()).map_err(|why| {
-                    StartError::Identity {
-                        what: format!("`{}` is not a valid freeze: {why}", file.path().display()),
-                        advice: "run the version that made it",
-                    }
-                })?),
-            };
+        let text = file.read_sealed()?;
+        let stored = text.map(|text| SignedFreeze::parse(text.as_bytes()));
+        let stored = stored.transpose().map_err(|why| StartError::Identity {
+            what: format!("`{}` is not a valid freeze: {why}", file.path().display()),
+            advice: "run the version that made it",
+        })?;
         Ok(Self {
             file: Mutex::new(file),
             newest: Mutex::new(stored),
@@ -107,18 +103,14 @@ impl StoredFreeze {
     /// The names of the builds that may take part; empty if every build may.
     pub(crate) fn allowed(&self) -> Vec<String> {
         let newest = lock(&self.newest);
-        let builds = newest
-            .iter()
-            .flat_map(|stored| stored.freeze.builds.names());
+        let builds = newest.iter().flat_map(|it| it.freeze.builds.names());
         builds.map(ToOwned::to_owned).collect()
     }
 
     /// Whether this freeze would replace the known one.
     pub(crate) fn is_new(&self, freeze: &BuildFreeze) -> bool {
         let newest = lock(&self.newest);
-        newest
-            .as_ref()
-            .is_none_or(|stored| freeze.replaces(&stored.freeze))
+        newest.as_ref().is_none_or(|it| freeze.replaces(&it.freeze))
     }
 
     /// Saves a freeze if it replaces the known one.

@@ -33,31 +33,22 @@ fn verify(core: &Core, bytes: &[u8]) -> Result<SignedFreeze, OrderRefusal> {
     let signed = SignedFreeze::parse(bytes).map_err(malformed)?;
     let header = &signed.freeze.header;
     check_election(core, header)?;
-    let now = core.clock.seconds();
-    if header.time.get().abs_diff(now.get()) > MAX_AGE_SECONDS {
-        return Err(OrderRefusal::new(
-            "out_of_time",
-            format!(
-                "the freeze was signed at {}, and this node's clock shows {now}",
-                header.time
-            ),
-            "compare the clocks of the two machines and give it again",
-        ));
+    let (time, now) = (header.time, core.clock.seconds());
+    if time.get().abs_diff(now.get()) > MAX_AGE_SECONDS {
+        let what = format!("the freeze was signed at {time}, and this node's clock shows {now}");
+        let advice = "compare the clocks of the two machines and give it again";
+        return Err(OrderRefusal::new("out_of_time", what, advice));
     }
     let build = crate::build();
     if !signed.freeze.builds.allow(build) {
-        return Err(OrderRefusal::new(
-            "other_build",
-            format!("this node runs build {build} and would exclude itself"),
-            "use the name of the build from `tally cluster status`",
-        ));
+        let what = format!("this node runs build {build} and would exclude itself");
+        let advice = "use the name of the build from `tally cluster status`";
+        return Err(OrderRefusal::new("other_build", what, advice));
     }
     if !core.disk.freeze.is_new(&signed.freeze) {
-        return Err(OrderRefusal::new(
-            "overtaken",
-            "a later freeze is already active",
-            "check `tally cluster status`, and give it again if it is still needed",
-        ));
+        let what = "a later freeze is already active";
+        let advice = "check `tally cluster status`, and give it again if it is still needed";
+        return Err(OrderRefusal::new("overtaken", what, advice));
     }
     Ok(signed)
 }

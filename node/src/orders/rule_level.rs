@@ -44,11 +44,8 @@ pub(crate) fn next_level(core: &Core, current: RuleLevel) -> NextLevel {
 /// support for the active level cannot use it. They would judge entries differently from the cluster.
 pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
     let current = core.read_here(|_, tables| View::new(tables).rule_level())?;
-    if core
-        .required_level
-        .fetch_max(current.get(), Ordering::AcqRel)
-        < current.get()
-    {
+    let required_level = &core.required_level;
+    if required_level.fetch_max(current.get(), Ordering::AcqRel) < current.get() {
         let required = blocking::in_place(|| core.disk.directory.require_rule_level(current.get()));
         required.unwrap_or_else(|error| core.fail_on_disk_error(&error));
     }

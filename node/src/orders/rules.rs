@@ -62,9 +62,11 @@ impl ManifestMembers {
     pub(crate) fn check_join(&self, ordinal: u64) -> Result<&NodeLine, OrderRefusal> {
         self.check_not_departed(ordinal)?;
         let mut lines = self.manifest.nodes.iter().chain(&self.manifest.spares);
-        lines
-            .find(|line| line.ordinal == ordinal)
-            .ok_or_else(|| self.no_line(ordinal))
+        lines.find(|line| line.ordinal == ordinal).ok_or_else(|| {
+            let version = self.version();
+            let what = format!("manifest version {version} has no line for node {ordinal}");
+            OrderRefusal::new("no_line", what, "use one of its nodes or spares")
+        })
     }
 
     /// Checks whether exactly these nodes may vote from now on.
@@ -73,15 +75,14 @@ impl ManifestMembers {
         voters: &BTreeSet<u64>,
         status: &NodeStatus,
     ) -> Result<(), OrderRefusal> {
-        let current_voters = members::voters(status);
+        let (current_voters, version) = (members::voters(status), self.version());
         for voter in voters {
             self.check_not_departed(*voter)?;
             if self.line_kind(*voter) != "node" {
                 return Err(OrderRefusal::new(
                     "no_node_line",
                     format!(
-                        "node {voter} has no node line in manifest version {}, so it cannot vote",
-                        self.version()
+                        "node {voter} has no node line in manifest version {version}, so it cannot vote"
                     ),
                     "bring the version that names it into the log first",
                 ));
@@ -92,9 +93,7 @@ impl ManifestMembers {
             return Err(OrderRefusal::new(
                 "still_counts",
                 format!(
-                    "node {ordinal} has a node line in manifest version {}: receipts count it, so it \
-                     keeps its vote",
-                    self.version()
+                    "node {ordinal} has a node line in manifest version {version}: receipts count it, so it keeps its vote"
                 ),
                 "replace it with a spare, or bring a version without it into the log first",
             ));
@@ -103,11 +102,8 @@ impl ManifestMembers {
             check_caught_up(*voter, status)?;
         }
         if !majority_answers(status, voters) {
-            return Err(OrderRefusal::new(
-                "no_majority",
-                "fewer than a majority of the new voters answer",
-                "start them first",
-            ));
+            let what = "fewer than a majority of the new voters answer";
+            return Err(OrderRefusal::new("no_majority", what, "start them first"));
         }
         Ok(())
     }
@@ -119,11 +115,9 @@ impl ManifestMembers {
         status: &NodeStatus,
     ) -> Result<(), OrderRefusal> {
         if members::voters(status).contains(&ordinal) {
-            return Err(OrderRefusal::new(
-                "votes",
-                format!("node {ordinal} votes"),
-                "set the voters without it first",
-            ));
+            let what = format!("node {ordinal} votes");
+            let advice = "set the voters without it first";
+            return Err(OrderRefusal::new("votes", what, advice));
         }
         if !self.line_kind(ordinal).is_empty() {
             return Err(OrderRefusal::new(
@@ -140,24 +134,11 @@ impl ManifestMembers {
 
     fn check_not_departed(&self, ordinal: u64) -> Result<(), OrderRefusal> {
         if self.departed.contains(&ordinal) {
-            return Err(OrderRefusal::new(
-                "has_left",
-                format!("node {ordinal} has left; an ordinal is never used again"),
-                "use a spare with an ordinal of its own",
-            ));
+            let what = format!("node {ordinal} has left; an ordinal is never used again");
+            let advice = "use a spare with an ordinal of its own";
+            return Err(OrderRefusal::new("has_left", what, advice));
         }
         Ok(())
-    }
-
-    fn no_line(&self, ordinal: u64) -> OrderRefusal {
-        OrderRefusal::new(
-            "no_line",
-            format!(
-                "manifest version {} has no line for node {ordinal}",
-                self.version()
-            ),
-            "use one of its nodes or spares",
-        )
     }
 }
 
@@ -169,11 +150,8 @@ fn ordinals(manifest: &Manifest) -> BTreeSet<u64> {
 /// Checks whether a member is close enough behind the leader to vote or lead.
 pub(crate) fn check_caught_up(ordinal: u64, status: &NodeStatus) -> Result<(), OrderRefusal> {
     let Some(member) = members::member(status, ordinal) else {
-        return Err(OrderRefusal::new(
-            "no_member",
-            format!("node {ordinal} is not a member yet"),
-            "add it first",
-        ));
+        let what = format!("node {ordinal} is not a member yet");
+        return Err(OrderRefusal::new("no_member", what, "add it first"));
     };
     if is_near(status, member) {
         return Ok(());

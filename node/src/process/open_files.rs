@@ -12,9 +12,8 @@ const BASE_FILES: u64 = 2_048;
 /// Raises this process's limit of open files as far as `connections` need it. Returns the number of connections that
 /// fit, which is lower if the system allows fewer files.
 pub(crate) fn raise_limit(connections: usize) -> Result<usize, StartError> {
-    let wanted = u64::try_from(connections)
-        .unwrap_or(u64::MAX)
-        .saturating_add(BASE_FILES);
+    let connection_files = u64::try_from(connections).unwrap_or(u64::MAX);
+    let wanted = connection_files.saturating_add(BASE_FILES);
     let mut limit = getrlimit(Resource::Nofile);
     if limit.current.is_none_or(|current| current >= wanted) {
         return Ok(connections);

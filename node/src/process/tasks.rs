@@ -1,13 +1,12 @@
 //! The node's background tasks. Each has a name, and all are stopped together and awaited. If a task panics, the node
 //! ends, because otherwise the failure would go unnoticed.
 
-use std::future::Future;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use tokio::task::JoinHandle;
-use tokio::time::{Interval, MissedTickBehavior};
+use tokio::time::{Interval, MissedTickBehavior, timeout};
 use tokio_util::sync::CancellationToken;
 
 use crate::process::fatal_error::FatalError;
@@ -59,10 +58,7 @@ impl Tasks {
         self.stop.cancel();
         let running = std::mem::take(&mut *lock(&self.running));
         for (task, mut handle) in running {
-            if tokio::time::timeout(STOP_TIMEOUT, &mut handle)
-                .await
-                .is_err()
-            {
+            if timeout(STOP_TIMEOUT, &mut handle).await.is_err() {
                 tracing::warn!(task, "a task did not stop in time");
                 handle.abort();
             }

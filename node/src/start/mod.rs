@@ -19,21 +19,18 @@ use replica::rocks::RocksLog;
 use replica::seams::State as _;
 use telemetry::{Metrics, Names};
 use tokio::task::JoinHandle;
+use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tonic_health::server::HealthReporter;
 
 use crate::Core;
 use crate::cluster::voters;
 use crate::config::Config;
-use crate::consensus::incarnations;
 use crate::consensus::peer_calls::PeerCalls;
-use crate::consensus::step_down;
 use crate::consensus::threads::Consensus;
-use crate::consensus::write_state;
-use crate::cosigning::gossip;
-use crate::cosigning::publish;
-use crate::cosigning::rounds;
+use crate::consensus::{incarnations, step_down, write_state};
 use crate::cosigning::witness::WitnessClient;
+use crate::cosigning::{gossip, publish, rounds};
 use crate::directory::disk::Disk;
 use crate::directory::{admitted, deleted_files, open};
 use crate::figures::export_cache::ExportCache;
@@ -47,15 +44,13 @@ use crate::identity::credentials::Credentials;
 use crate::identity::keys::NodeKeys;
 use crate::identity::tls::{self, PeerCredentials};
 use crate::identity::whoami::Whoami;
-use crate::operations::judge;
-use crate::operations::{self, MetricsToken};
-use crate::process::blocking;
+use crate::operations::{self, MetricsToken, judge};
 use crate::process::clock::{Clock, SystemClock};
-use crate::process::open_files;
 use crate::process::secrets::Exposure;
 use crate::process::start_error::StartError;
 use crate::process::tasks::Tasks;
 use crate::process::trace_file::{TraceFile, TracingObserver};
+use crate::process::{blocking, open_files};
 use crate::submission::deliver_receipts;
 
 /// The parts of the machine that a node uses. Tests supply their own.
@@ -179,11 +174,8 @@ impl Node {
         let whoami = whoami(&config, &keys, &peer_credentials);
         let disk = open::open(&config, &whoami, keys, &metrics, parts.incarnation)?;
         let consensus = Consensus::start()?;
-        let witnesses = config
-            .witnesses
-            .iter()
-            .map(WitnessClient::new)
-            .collect::<Result<Vec<_>, _>>()?;
+        let witnesses = config.witnesses.iter().map(WitnessClient::new);
+        let witnesses = witnesses.collect::<Result<Vec<_>, _>>()?;
         let incarnation = disk.incarnation.to_string();
         let transport = new_transport(&whoami, incarnation, &peer_credentials, &consensus)?;
         let credentials = Credentials::new(
@@ -213,9 +205,7 @@ impl Node {
             let core = Arc::clone(&running.core);
             running.tasks.spawn("witness", witness.run(core));
         }
-        let RunningNode {
-            core, addresses, ..
-        } = &running;
+        let (core, addresses) = (&running.core, &running.addresses);
         tracing::info!(node = core.whoami.id, api = %addresses.api, peers = %addresses.peers, operations = %addresses.operations, "started");
         Ok(running)
     }
@@ -329,10 +319,7 @@ impl RunningNode {
         core.replica.shutdown().await;
         for (listener, mut handle) in ports.other_tasks {
             // Other nodes keep their connections open and notice the shutdown when the process ends.
-            if tokio::time::timeout(CLOSE_TIMEOUT, &mut handle)
-                .await
-                .is_err()
-            {
+            if timeout(CLOSE_TIMEOUT, &mut handle).await.is_err() {
                 tracing::debug!(listener, "closed with connections open");
                 handle.abort();
             }
@@ -365,28 +352,21 @@ impl Ports {
         let identity = &credentials.api_identity;
         let api = Port::api(listeners.api, core, config, identity, &routes.policies);
         let identity = config.operations.tls.then(|| identity.clone());
-        let mut side_ports = vec![(
-            "operations",
-            Port::operations(listeners.operations, core, identity),
-            routes.operations,
-        )];
+        let operations = Port::operations(listeners.operations, core, identity);
+        let mut side_ports = vec![("operations", operations, routes.operations)];
         if let Some(listener) = listeners.pages {
             let port = Port::pages(listener, core, &routes.policies);
             side_ports.push(("pages", port, routes.pages.fallback(http::unknown)));
         }
-        let connections = side_ports
-            .iter()
-            .map(|(_, port, _)| port.connections())
-            .collect();
+        let connections = side_ports.iter().map(|(_, port, _)| port.connections());
+        let connections = connections.collect();
         let sweeping = sweep(api.connections(), connections, Arc::clone(&core.metrics));
         tasks.spawn("connections", sweeping);
 
         let (api_handle, side_handle, stopping) =
             (Handle::new(), Handle::new(), CancellationToken::new());
-        let api = log_failure(
-            "api",
-            api.serve(routes.api.fallback(http::unknown), api_handle.clone()),
-        );
+        let api_routes = routes.api.fallback(http::unknown);
+        let api = log_failure("api", api.serve(api_routes, api_handle.clone()));
         let peers = peer_service::serve(
             listeners.peers,
             credentials.peers_identity.clone(),
@@ -452,7 +432,8 @@ fn new_transport(
     consensus: &Consensus,
 ) -> Result<Arc<GrpcTransport>, StartError> {
     let genesis = note::b64::encode_hash(&whoami.genesis);
-    let network = TransportConfig::new(genesis, whoami.ordinal, incarnation, credentials.client());
+    let client = credentials.client.clone();
+    let network = TransportConfig::new(genesis, whoami.ordinal, incarnation, client);
     GrpcTransport::new(network, consensus.handle.clone())
         .map(Arc::new)
         .map_err(|error| StartError::Replica(error.to_string()))
@@ -471,10 +452,8 @@ async fn start_core(
     let settings = replica_config(config, parts, &whoami, observer);
     let now = parts.clock.seconds();
     open::check_with_members(&whoami, &disk, &transport, now).await?;
-    Box::pin(open::restore_state(
-        config, &whoami, &settings, &disk, &transport,
-    ))
-    .await?;
+    let restoring = open::restore_state(config, &whoami, &settings, &disk, &transport);
+    Box::pin(restoring).await?;
     let log = Arc::new(RocksLog::new(Arc::clone(&disk.log)));
     let state = Arc::clone(&disk.state);
     let joining = open::start_replica(&consensus.handle, settings, log, state, &transport);

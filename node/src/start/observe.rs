@@ -10,8 +10,7 @@ use crate::Core;
 use crate::StartError;
 use crate::grpc;
 use crate::identity::whoami;
-use crate::operations::gauges;
-use crate::operations::readiness;
+use crate::operations::{gauges, readiness};
 use crate::process::tasks::every;
 
 /// The interval between two checks.

@@ -56,10 +56,8 @@ impl ClockLead {
             return Readiness::Passed;
         };
         let side = if lead > 0 { "ahead of" } else { "behind" };
-        Readiness::Warning(
-            Cause::ClockDiffers,
-            format!("{} s {side} {detail}", lead.unsigned_abs()),
-        )
+        let why = format!("{} s {side} {detail}", lead.unsigned_abs());
+        Readiness::Warning(Cause::ClockDiffers, why)
     }
 }
 

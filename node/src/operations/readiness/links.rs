@@ -17,31 +17,23 @@ pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Readiness {
             && links.calls_majority(own_id)
             && !links.is_ignored(own_id);
         return if is_recording {
-            Readiness::Warning(
-                Cause::LinkBroken,
-                format!("it records only the reports that reach it directly: {why}"),
-            )
+            let why = format!("it records only the reports that reach it directly: {why}");
+            Readiness::Warning(Cause::LinkBroken, why)
         } else {
-            Readiness::Failed(
-                Cause::LinkBroken,
-                format!("cut off from the majority: {why}"),
-            )
+            let why = format!("cut off from the majority: {why}");
+            Readiness::Failed(Cause::LinkBroken, why)
         };
     }
     let is_leader = |node: &u64| status.leader == Some(*node);
-    let suspects = broken
-        .into_iter()
-        .filter(|it| is_leader(it) || !links.is_cut_off(*it));
-    let suspects: Vec<u64> = suspects.collect();
+    let is_suspect = |node: &u64| is_leader(node) || !links.is_cut_off(*node);
+    let suspects: Vec<u64> = broken.into_iter().filter(is_suspect).collect();
     if suspects.is_empty() {
         return Readiness::Passed;
     }
     let why = describe_failures(links, status, &suspects);
     if suspects.iter().any(is_leader) {
-        Readiness::Failed(
-            Cause::LinkBroken,
-            format!("the link to the leader is broken: {why}"),
-        )
+        let why = format!("the link to the leader is broken: {why}");
+        Readiness::Failed(Cause::LinkBroken, why)
     } else {
         Readiness::Warning(Cause::LinkBroken, format!("a link is broken: {why}"))
     }
@@ -53,10 +45,8 @@ fn describe_failures(links: &LinkMap, status: &ReplicaStatus, peers: &[u64]) -> 
     let names = |nodes: &[u64], fails: &dyn Fn(u64) -> bool| {
         let failing = nodes.iter().filter(|node| fails(**node));
         let members = failing.filter_map(|node| status.members.nodes.get(node));
-        members
-            .map(|it| it.name.as_str())
-            .collect::<Vec<_>>()
-            .join(", ")
+        let names: Vec<_> = members.map(|it| it.name.as_str()).collect();
+        names.join(", ")
     };
     let name = names(&[own_id], &|_| true);
     let name = if name.is_empty() { "this node" } else { &name };

@@ -21,12 +21,10 @@ pub(super) fn check(core: &Core) -> Readiness {
     if lead.as_secs() <= MAX_LEAD_SECONDS {
         return Readiness::Passed;
     }
-    Readiness::Warning(
-        Cause::LogTimeAhead,
-        format!(
-            "headquarters' time is {} s ahead of the nodes' clocks and stands still; see \
+    let why = format!(
+        "headquarters' time is {} s ahead of the nodes' clocks and stands still; see \
          ops/runbooks/TallyLogTimeAhead.md",
-            lead.as_secs()
-        ),
-    )
+        lead.as_secs()
+    );
+    Readiness::Warning(Cause::LogTimeAhead, why)
 }
