@@ -12,7 +12,7 @@
 //!
 //! All parts of a running node share `Core`. Each folder is one part.
 
-mod caching;
+mod cache_headers;
 mod cluster;
 pub mod config;
 mod consensus;
@@ -50,19 +50,19 @@ use crate::consensus::peer_calls::PeerCalls;
 use crate::cosigning::active_manifest::{ActiveManifest, ActiveManifests};
 use crate::cosigning::completions::Completions;
 use crate::cosigning::evidence::Evidence;
-use crate::cosigning::old_copy::PeerRecords;
+use crate::cosigning::snapshot_check::VettedDatabase;
+use crate::cosigning::stale_directory::PeerRecords;
 use crate::cosigning::stop::{CosigningStop, StopKind};
-use crate::cosigning::vetting::VettedDatabase;
 use crate::directory::disk::Disk;
 use crate::front::Admission;
 use crate::front::request_id::RequestIds;
 use crate::identity::whoami::Whoami;
 use crate::operations::last_minute::LastMinute;
 use crate::operations::observations::Observations;
-use crate::operations::path_test::PathTests;
+use crate::operations::self_test::PathTests;
 use crate::orders::seen_orders::SeenOrders;
 use crate::process::clock::Clock;
-use crate::process::disk_turns::DiskPermits;
+use crate::process::disk_permits::DiskPermits;
 use crate::process::fatal_error::FatalError;
 use crate::process::start_error::error_chain;
 use crate::process::throttle::Throttle;

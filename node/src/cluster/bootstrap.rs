@@ -19,7 +19,7 @@ use tonic::Status;
 
 use crate::Core;
 use crate::consensus::peer_calls::Support;
-use crate::directory::admitted::AdmitError;
+use crate::directory::membership::AdmitError;
 
 /// The members of a new cluster.
 #[derive(Debug, Clone)]

@@ -9,8 +9,8 @@ use proto::members::next_voters;
 use receipt::OrderVerb;
 
 use crate::Core;
+use crate::orders::manifest_members::ManifestMembers;
 use crate::orders::members::{change, cluster_status};
-use crate::orders::rules::ManifestMembers;
 use crate::process::tasks::every;
 
 /// The interval between two checks.

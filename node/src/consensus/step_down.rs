@@ -1,5 +1,5 @@
 //! Hands over leadership if this node knows that it cannot use it. For all other faults, the other nodes replace the
-//! leader without its help (`operations/judge.rs`).
+//! leader without its help (`operations/leader_watchdog.rs`).
 
 use std::sync::Arc;
 use std::time::Duration;

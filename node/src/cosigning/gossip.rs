@@ -22,8 +22,8 @@ use crate::cosigning::active_manifest::ActiveManifest;
 use crate::cosigning::checkpoints::{InsertError, InsertResult};
 use crate::cosigning::state_digests::DigestMatches;
 use crate::cosigning::stop::StopKind;
-use crate::cosigning::{heads, old_copy, state_digests};
-use crate::orders::{freeze, rule_level};
+use crate::cosigning::{stale_directory, state_digests, tree_heads};
+use crate::orders::{restrict_builds, rule_level};
 use crate::process::tasks::every;
 use crate::{Core, ReadError, ReadFor};
 
@@ -76,8 +76,12 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
                     let is_unconfirmed = !core.observed().was_confirmed();
                     let disk = &core.disk;
                     if is_unconfirmed
-                        && let Some(reason) =
-                            old_copy::detect(&disk.cosigner, &disk.log, &disk.state, &peer_gossip)
+                        && let Some(reason) = stale_directory::detect(
+                            &disk.cosigner,
+                            &disk.log,
+                            &disk.state,
+                            &peer_gossip,
+                        )
                     {
                         exclude(&core, &reason);
                     }
@@ -198,7 +202,7 @@ fn compare(
     // These heads were larger than this node's tree when they arrived.
     let due_heads = core.gossip().due(view.tree_size()?);
     for head in &due_heads {
-        heads::evaluate(core, view, head)?;
+        tree_heads::evaluate(core, view, head)?;
     }
     for published in [&peer_gossip.completed, &peer_gossip.published] {
         if !published.is_empty() {
@@ -211,7 +215,7 @@ fn compare(
     let now = core.uptime();
     let states = core.gossip().exchange(from, &matches, head, now);
     handle_comparison(core, view, from, states)?;
-    freeze::receive(core, view, from, &peer_gossip.freeze)?;
+    restrict_builds::receive(core, view, from, &peer_gossip.freeze)?;
     Ok(matches)
 }
 
@@ -288,12 +292,15 @@ fn receive_checkpoint<T: Tables>(
     }
     let last_signed = core.disk.cosigner.last_size();
     if last_signed < size && active.is_signed_by(&signed, core.disk.cosigner.verifier()) {
-        exclude(core, &old_copy::lost_signature_reason(size, last_signed));
+        exclude(
+            core,
+            &stale_directory::lost_signature_reason(size, last_signed),
+        );
         return Ok(true);
     }
-    let own_root = heads::own_root(view, size)?;
+    let own_root = tree_heads::own_root(view, size)?;
     if own_root != Some(root) {
-        heads::evaluate(core, view, &signed)?;
+        tree_heads::evaluate(core, view, &signed)?;
     }
     if own_root.is_none_or(|own_root| own_root == root) {
         store_checkpoint(core, view, &active, signed)?;
@@ -340,7 +347,7 @@ fn store_checkpoint<T: Tables>(
                 None
             });
             let mut pair = known.iter().chain([&signed]);
-            let result = pair.try_for_each(|head| heads::evaluate(core, view, head).map(drop));
+            let result = pair.try_for_each(|head| tree_heads::evaluate(core, view, head).map(drop));
             let reason = "two checkpoints of one size with different roots are published";
             core.stop_cosigning(StopKind::TwoCheckpoints, reason);
             result.map(|()| false)
@@ -382,7 +389,7 @@ fn compare_signed<T: Tables>(
         return Ok(None);
     }
     core.peer_records.record_signed(from, &signed);
-    let verdict = heads::evaluate(core, view, &signed)?;
+    let verdict = tree_heads::evaluate(core, view, &signed)?;
     Ok(verdict.and_then(|verdict| verdict.own))
 }
 

@@ -2,25 +2,25 @@
 //! different histories are detected.
 //!
 //! ```text
-//!   rounds ─► answer, on every node ─► cosigner     the leader requests, each node signs with its key
+//!   rounds ─► cosign_request ─► cosigner            the leader requests, each node signs with its key
 //!      └► publish ─► checkpoints ─► receipts        signed by a majority, kept, proven to chairs
-//!   gossip ─► heads, state_digests ─► evidence      what the nodes tell each other, compared
+//!   gossip ─► tree_heads, state_digests ─► evidence what the nodes tell each other, compared
 //! ```
 
 pub(crate) mod active_manifest;
-pub(crate) mod answer;
 pub(crate) mod checkpoints;
 pub(crate) mod completions;
+pub(crate) mod cosign_request;
 pub mod cosigner;
 pub(crate) mod evidence;
 pub(crate) mod gossip;
-pub(crate) mod heads;
-pub(crate) mod old_copy;
-pub(crate) mod order;
 pub(crate) mod publish;
 pub(crate) mod receipts;
+pub(crate) mod resume_order;
 pub(crate) mod rounds;
+pub(crate) mod snapshot_check;
+pub(crate) mod stale_directory;
 pub(crate) mod state_digests;
 pub mod stop;
-pub(crate) mod vetting;
+pub(crate) mod tree_heads;
 pub(crate) mod witness;

@@ -22,7 +22,7 @@ use witness::gate::Asked;
 
 use crate::Core;
 use crate::cosigning::active_manifest::ActiveManifest;
-use crate::cosigning::answer::{self, CosignAnswer};
+use crate::cosigning::cosign_request::{self, CosignAnswer};
 use crate::cosigning::gossip;
 
 /// The pause after a round without a majority.
@@ -288,7 +288,9 @@ impl Round {
         if let Some(own) = active.nodes().iter().find(is_own) {
             let (task_core, ordinal) = (Arc::clone(core), own.ordinal);
             let mut own_task =
-                tokio::spawn(async move { answer::answer(&task_core, ordinal, tree).await });
+                tokio::spawn(
+                    async move { cosign_request::answer(&task_core, ordinal, tree).await },
+                );
             let (name, key) = (own.id.to_string(), own.cosigner.clone());
             // A timeout of zero would still wait for the timer's next millisecond.
             let first = if max_wait.is_zero() {
@@ -376,7 +378,7 @@ async fn request_line(
 ) -> Result<CosignAnswer, String> {
     let response = core.peers.cosign(peer, signed).await?;
     core.record_clock(peer, note::UnixSeconds::new(response.clock_unix_seconds));
-    answer::parse_response(&response).ok_or_else(|| "an invalid answer".to_owned())
+    cosign_request::parse_response(&response).ok_or_else(|| "an invalid answer".to_owned())
 }
 
 fn metric_label(refusal: Refusal) -> CosignResult {

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use replica::rocks::RocksState;
 use store::{DataDir, HashedFiles, Incarnation, LogDb};
 
-use super::admitted::AdmissionState;
-use super::retired::RetirementMark;
+use super::membership::AdmissionState;
+use super::retirement::RetirementMark;
 use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
 use crate::identity::whoami::PublicKeys;
-use crate::orders::build_freeze::StoredFreeze;
+use crate::orders::allowed_builds::StoredFreeze;
 use crate::process::fatal_error::FatalError;
 
 /// The files and databases of a node.

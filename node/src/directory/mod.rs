@@ -1,7 +1,7 @@
 //! The data directory: it is opened at the start, and records whether it takes part in its cluster.
 
-pub(crate) mod admitted;
 pub(crate) mod deleted_files;
 pub(crate) mod disk;
+pub(crate) mod membership;
 pub(crate) mod open;
-pub(crate) mod retired;
+pub(crate) mod retirement;

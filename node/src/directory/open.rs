@@ -22,14 +22,14 @@ use crate::config::Config;
 use crate::cosigning::active_manifest::ActiveManifests;
 use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
-use crate::cosigning::old_copy;
-use crate::directory::admitted::AdmissionState;
+use crate::cosigning::stale_directory;
 use crate::directory::disk::Disk;
-use crate::directory::retired::RetirementMark;
+use crate::directory::membership::AdmissionState;
+use crate::directory::retirement::RetirementMark;
 use crate::identity::keys::NodeKeys;
 use crate::identity::whoami::{self, PublicKeys, Whoami};
 use crate::orders::administrators;
-use crate::orders::build_freeze::{SignedFreeze, StoredFreeze};
+use crate::orders::allowed_builds::{SignedFreeze, StoredFreeze};
 use crate::process::fatal_error::FatalError;
 use crate::process::start_error::StartError;
 
@@ -199,7 +199,9 @@ pub(crate) async fn check_with_members(
     let peers = peers.into_iter().flatten();
     let calls = peers.map(|(peer, node)| fetch_gossip(peer, node, transport, now));
     for answer in join_all(calls).await.into_iter().flatten() {
-        if let Some(reason) = old_copy::detect(&disk.cosigner, &disk.log, &disk.state, &answer) {
+        if let Some(reason) =
+            stale_directory::detect(&disk.cosigner, &disk.log, &disk.state, &answer)
+        {
             return Err(disk.admitted.exclude(&reason));
         }
         if let Ok(signed) = SignedFreeze::parse(&answer.freeze) {

@@ -2,7 +2,7 @@
 //! a signature, and ask again afterwards.
 
 mod open_work;
-mod previewed;
+mod preview_details;
 mod totals;
 mod warnings;
 
@@ -21,9 +21,9 @@ use proto::v1::{
 use receipt::Leaf;
 use receipt::leaf::{Answered, CertifiedTotals, Decision, Enrol, Gate, Role, Scope};
 
-use super::early;
+use super::early_reports;
 use crate::{Core, ReadError, ReadFor};
-use previewed::PreviewDetails;
+use preview_details::PreviewDetails;
 use warnings::WarningList;
 
 /// The largest number of units that are listed.
@@ -72,7 +72,7 @@ pub(crate) async fn read(
             recorded_at: &|index| core.disk.checkpoints.time_of(index),
         };
         if matches!(query.leaf, None | Some(Leaf::Publish(_) | Leaf::Close(_))) {
-            node.early = early::reports(core, &View::new(tables))?;
+            node.early = early_reports::reports(core, &View::new(tables))?;
         }
         compute(tables, query, &node)
     });
@@ -287,7 +287,7 @@ fn undone_leaf<T: Tables>(
     let (Some(newest), Some(header)) = (newest, leaf.header()) else {
         return Ok(None);
     };
-    let time = recorded_at(newest).or(early::claimed_time(view, newest)?);
+    let time = recorded_at(newest).or(early_reports::claimed_time(view, newest)?);
     let named_leaf = view.named_by(leaf)?;
     let is_later = |time: &UnixSeconds| match named_leaf {
         Some(named_leaf) => newest > named_leaf,

@@ -19,7 +19,7 @@ use telemetry::ExportFormat;
 
 use crate::figures::Compressed;
 use crate::figures::contest::{self, ContestNames};
-use crate::figures::newest::ResponseCache;
+use crate::figures::response_cache::ResponseCache;
 use crate::process::{blocking, lock};
 use crate::{Core, ReadError};
 

@@ -3,14 +3,14 @@
 
 pub(crate) mod contest;
 pub(crate) mod contest_query;
-mod early;
+mod early_reports;
 pub(crate) mod effect;
 pub(crate) mod embargo;
 pub(crate) mod export_cache;
-pub(crate) mod newest;
 pub(crate) mod outlook;
-pub(crate) mod papers;
+pub(crate) mod paper_cache;
 pub(crate) mod progress;
+pub(crate) mod response_cache;
 pub(crate) mod rows;
 pub(crate) mod snapshot;
 mod summary;

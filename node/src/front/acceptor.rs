@@ -17,7 +17,7 @@ use tokio_util::either::Either;
 use tower::Layer as _;
 
 use super::connections::{Connection, Connections};
-use super::guarded::GuardedStream;
+use super::guarded_stream::GuardedStream;
 use super::proxy::{self, ConnectionOrigin};
 use crate::config::Proxies;
 use crate::identity::tls::TlsIdentity;

@@ -13,7 +13,7 @@ use telemetry::Metrics;
 
 use super::acceptor::Acceptor;
 use super::connections::{ConnectionLimits, Connections};
-use super::enter::{PortKind, enter};
+use super::middleware::{PortKind, enter};
 use super::policy::Policies;
 use crate::Core;
 use crate::config::{Config, Proxies};

@@ -4,7 +4,7 @@
 //! ```text
 //! a connection   listeners ─► acceptor (proxy, TLS) ─► connections, which close it when it is idle
 //! another node's             peers                 ─┘
-//! a call         enter ─► policy       the rules for its method or route
+//! a call    middleware ─► policy       the rules for its method or route
 //!                     ├─► claim        the identity that it claims
 //!                     ├─► access       which figures the caller may read under an embargo
 //!                     ├─► permits      how many calls of that kind are in progress, in total and for each source
@@ -15,13 +15,12 @@
 
 mod acceptor;
 pub(crate) mod access;
-pub(crate) mod answer;
 pub(crate) mod claim;
 pub(crate) mod connections;
 mod cross_origin;
-mod enter;
-mod guarded;
+mod guarded_stream;
 pub(crate) mod listeners;
+mod middleware;
 pub(crate) mod networks;
 mod origin;
 pub(crate) mod path;
@@ -33,6 +32,7 @@ pub(crate) mod proxy;
 mod rate;
 mod reputation;
 pub(crate) mod request_id;
+pub(crate) mod response;
 mod response_body;
 pub(crate) mod source;
 
@@ -45,7 +45,7 @@ use proto::embargo::EmbargoNotice;
 use telemetry::{Lane, Metrics, RejectReason};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-pub(crate) use self::enter::is_grpc;
+pub(crate) use self::middleware::is_grpc;
 pub(crate) use self::permits::Permit;
 use self::permits::Permits;
 use self::policy::{Class, IMAGE_PART, Policy, SMALL_BODY};

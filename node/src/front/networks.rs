@@ -7,10 +7,10 @@ use axum::http::{Extensions, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 
 use crate::config::Desks;
-use crate::front::answer::NO_CACHE;
 use crate::front::connections::Connection;
 use crate::front::problem::Problem;
 use crate::front::proxy::ConnectionOrigin;
+use crate::front::response::NO_CACHE;
 
 /// The address of a caller outside these networks.
 #[derive(Debug, Clone, Copy)]

@@ -15,7 +15,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::acceptor::handshake;
 use super::connections::{ConnectionLimits, Connections};
-use super::guarded::GuardedStream;
+use super::guarded_stream::GuardedStream;
 use super::rate::{RateLimit, quota};
 use super::source::Source;
 use crate::identity::tls::TlsIdentity;

@@ -13,7 +13,7 @@ use super::Service;
 use crate::figures::progress::Progress;
 use crate::front::networks;
 use crate::headquarters::work;
-use crate::operations::test_reports;
+use crate::operations::canary_reports;
 use crate::{Core, ReadFor};
 
 /// Any caller may ask, so the state is read at most this often.
@@ -47,7 +47,7 @@ fn read_activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fau
         precincts: progress.total,
         reported: progress.reported,
         stalled_seconds: progress.stalled_seconds(core, view)?,
-        test_report_seconds: match test_reports::read(core, view)? {
+        test_report_seconds: match canary_reports::read(core, view)? {
             CanaryReports::Ages(ages) => ages.first().copied(),
             CanaryReports::NoUnit => None,
         },

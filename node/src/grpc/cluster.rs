@@ -15,20 +15,20 @@ use tonic::{Request, Response, Status};
 use super::Service;
 use crate::Core;
 use crate::cluster::{bundles, recovery};
-use crate::cosigning::order;
 use crate::cosigning::receipts::versions;
+use crate::cosigning::resume_order;
 use crate::front::Caller;
 use crate::grpc::status;
 use crate::orders::authorization::{self, SignedOrder};
+use crate::orders::manifest_members::{self, ManifestMembers};
 use crate::orders::members::{self, cluster_status, order_refusal};
-use crate::orders::rules::{self, ManifestMembers};
-use crate::orders::{OrderError, OrderRefusal, freeze};
+use crate::orders::{OrderError, OrderRefusal, restrict_builds};
 use crate::submission;
 
 impl Service {
     async fn handle_order(&self, bytes: &[u8]) -> Result<Obeyed, OrderError> {
         if BuildFreeze::is_meant(bytes) {
-            freeze::execute(&self.core, bytes).await?;
+            restrict_builds::execute(&self.core, bytes).await?;
             return Ok(Obeyed::default());
         }
         let verified = authorization::verify(&self.core, bytes).await;
@@ -113,7 +113,7 @@ async fn execute(core: &Arc<Core>, order: &Order) -> Result<(), OrderError> {
         OrderVerb::Resume(ordinal) => set_drained(core, *ordinal, expected, false).await?,
         OrderVerb::ResumeCosigning(ordinal) => {
             check_target(core, *ordinal, expected)?;
-            order::resume(core).await?;
+            resume_order::resume(core).await?;
         }
         OrderVerb::Transfer(ordinal) => transfer(core, *ordinal, expected).await?,
         OrderVerb::Found(_) => {
@@ -158,7 +158,7 @@ async fn transfer(core: &Arc<Core>, ordinal: u64, expected: u64) -> Result<(), O
     }
     // A node that is cut off is also behind, but waiting does not help it. The replica names the cause.
     if !core.replica.links().is_cut_off(ordinal) {
-        rules::check_caught_up(ordinal, &cluster_status(core, None))?;
+        manifest_members::check_caught_up(ordinal, &cluster_status(core, None))?;
     }
     let result = core.replica.transfer_leadership_to(ordinal).await;
     result.map_err(|error| order_refusal(core, &error))

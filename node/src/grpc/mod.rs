@@ -41,7 +41,7 @@ use tonic_health::server::HealthReporter;
 
 use crate::Core;
 use crate::figures::export_cache::ExportCache;
-use crate::figures::newest::ResponseCache;
+use crate::figures::response_cache::ResponseCache;
 use crate::front::policy::LARGE_BODY;
 
 /// The shared data of the services. Each file of this folder implements one generated trait for it.

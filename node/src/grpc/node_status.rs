@@ -14,11 +14,11 @@ use tonic::{Request, Response, Status};
 
 use super::Service;
 use crate::figures::embargo;
-use crate::operations::path_test::{self, PathTest};
 use crate::operations::readiness::{self, ReadinessCheck};
+use crate::operations::self_test::{self, PathTest};
+use crate::orders::manifest_members::ManifestMembers;
 use crate::orders::members::cluster_status;
 use crate::orders::rule_level::{self, NextLevel};
-use crate::orders::rules::ManifestMembers;
 use crate::process::installation::SavedBuilds;
 use crate::{Core, ReadFor};
 
@@ -31,7 +31,7 @@ impl StatusService for Service {
         let core = &self.core;
         let age = request.metadata().get(TEST_AGE);
         let age = age.and_then(|seconds| seconds.to_str().ok()?.parse().ok());
-        let testing = age.map(|seconds| path_test::newest(core, Duration::from_secs(seconds)));
+        let testing = age.map(|seconds| self_test::newest(core, Duration::from_secs(seconds)));
         let test = OptionFuture::from(testing).await.flatten();
         let tree = core.read_tables(ReadFor::Chair, |core, tables| {
             let view = &View::new(tables);

@@ -24,7 +24,7 @@ use tracing::{Instrument as _, trace_span};
 
 use crate::cluster::bootstrap;
 use crate::consensus::peer_calls::Support;
-use crate::cosigning::{answer, gossip};
+use crate::cosigning::{cosign_request, gossip};
 use crate::front::listeners::{MAX_HEADER_BYTES, MAX_STREAMS, PING_INTERVAL, PING_TIMEOUT};
 use crate::front::peers::incoming;
 use crate::grpc::status;
@@ -115,7 +115,7 @@ impl Peer for PeerService {
     ) -> Result<Response<CosignResponse>, Status> {
         let caller = self.guard.check(&request)?;
         let request = request.into_inner();
-        let tree = answer::parse_request(&request)
+        let tree = cosign_request::parse_request(&request)
             .ok_or_else(|| status::invalid("a root has 32 bytes"))?;
         let (line_sender, line_receiver) = oneshot::channel();
         // Without callers, it is enough to complete the last request if no checkpoint follows it.
@@ -126,7 +126,7 @@ impl Peer for PeerService {
         } else {
             drop(line_receiver);
         }
-        let answer = answer::answer(&self.core, caller, tree).await;
+        let answer = cosign_request::answer(&self.core, caller, tree).await;
         match &answer {
             Ok(line) => {
                 if let Err(line) = line_sender.send(line.clone()) {
@@ -139,7 +139,9 @@ impl Peer for PeerService {
             }
             Err(_) => {}
         }
-        Ok(self.guard.answer(answer::response(&self.core, answer)))
+        Ok(self
+            .guard
+            .answer(cosign_request::response(&self.core, answer)))
     }
 
     async fn publish(

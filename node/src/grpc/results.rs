@@ -27,8 +27,8 @@ use tonic_prost::ProstCodec;
 use tower::service_fn;
 
 use super::shared_answer::{SharedAnswer, SharedCodec};
-use crate::figures::newest::{MIN_GAP, ResponseCache};
 use crate::figures::outlook::{self, QuestionFilter};
+use crate::figures::response_cache::{MIN_GAP, ResponseCache};
 use crate::figures::{CACHED_SNAPSHOTS, Detail, contest, snapshot};
 use crate::front::access::Access;
 use crate::grpc::status;

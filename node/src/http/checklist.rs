@@ -10,12 +10,12 @@ use headquarters::readiness::{ClusterFacts, Findings, Readiness, SharedFindings}
 use headquarters::{Role, parse_signed_text};
 use note::{SignedNote, b64};
 
-use crate::front::answer;
 use crate::front::problem::Problem;
-use crate::headquarters::http::room::machines;
+use crate::front::response;
+use crate::headquarters::http::overview::machines;
 use crate::headquarters::http::signed_in::SignedIn;
-use crate::headquarters::http::waiting::WaitingCache;
-use crate::operations::{readiness as health, test_reports};
+use crate::headquarters::http::waiting_cache::WaitingCache;
+use crate::operations::{canary_reports, readiness as health};
 use crate::orders::administrators;
 use crate::orders::members::cluster_status;
 use crate::process::lock;
@@ -32,7 +32,7 @@ pub(crate) async fn list(
     if person.is_some_and(|person| person.role == Role::Supervisor) {
         list = list.with(lock(&shared).current(core.clock.seconds().get()));
     }
-    Ok(answer::json(&list))
+    Ok(response::json(&list))
 }
 
 /// `POST /v1/headquarters/findings`. Administrators may call from any network, as with their orders.
@@ -56,13 +56,13 @@ pub(crate) async fn findings(
     result.map_err(|error| Problem::invalid(error.to_string()))?;
     let list = node_checklist(&core, &waiting).await?;
     let list = list.with(lock(&shared).current(now));
-    Ok(answer::json(&list))
+    Ok(response::json(&list))
 }
 
 async fn node_checklist(core: &Arc<Core>, waiting: &WaitingCache) -> Result<Readiness, Problem> {
     let headcount = waiting.headcount(core).await?;
     let reading = core.read_as(ReadFor::Chair, |core, view| {
-        Ok((test_reports::read(core, view)?, view.has_safeguards()?))
+        Ok((canary_reports::read(core, view)?, view.has_safeguards()?))
     });
     let (canary, has_safeguards) = reading.await?;
     let checks = health::current(core).await;

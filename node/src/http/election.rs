@@ -8,8 +8,8 @@ use ledger::AmendView;
 use merkle::Hash;
 use serde::Serialize;
 
-use crate::front::answer;
 use crate::front::problem::Problem;
+use crate::front::response;
 use crate::{Core, ReadFor};
 
 /// A manifest version in the list.
@@ -44,7 +44,7 @@ pub(super) async fn manifests(State(core): State<Arc<Core>>) -> Result<Response,
             version.amendments.get_or_insert_default().push(hash);
         }
     }
-    Ok(answer::json(&versions))
+    Ok(response::json(&versions))
 }
 
 /// `GET /v1/manifests/{version}`: the note as it was signed. Caches must not keep it, because the next election at this
@@ -60,7 +60,7 @@ pub(super) async fn manifest(
         let found = versions.iter().find(|version| version.version == number);
         found.map_or(Ok(None), |version| view.leaf(version.index))
     });
-    let note = reading.await?.map(answer::text);
+    let note = reading.await?.map(response::text);
     note.ok_or_else(|| Problem::not_found(format!("there is no manifest of version {number}")))
 }
 
@@ -73,6 +73,6 @@ pub(super) async fn file(
         Problem::invalid("a file is named by its SHA-256: 64 lower-case hex digits")
     })?;
     let reading = core.read_as(ReadFor::Chair, move |_, view| view.file(&hash));
-    let file = reading.await?.map(answer::fixed_text);
+    let file = reading.await?.map(response::fixed_text);
     file.ok_or_else(|| Problem::not_found("no manifest binds a file of that hash"))
 }

@@ -19,13 +19,13 @@ use replica::Progress;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use super::page::PageCache;
 use super::results::visibility;
+use super::results_page::PageCache;
 use crate::Core;
 use crate::consensus::barrier;
 use crate::figures::Detail;
 use crate::figures::contest_query::{ChosenContest, NamedContest};
-use crate::figures::newest::ResponseCache;
+use crate::figures::response_cache::ResponseCache;
 use crate::figures::snapshot::{self, published};
 use crate::front::access::Access;
 use crate::front::problem::Problem;

@@ -8,12 +8,12 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 use axum::response::{IntoResponse, Response};
 use export::Download;
 
-use super::packed::smallest_encoding;
-use crate::caching::PublishedHeaders;
+use super::compressed_json::smallest_encoding;
+use crate::cache_headers::PublishedHeaders;
 use crate::figures::contest_query::ChosenContest;
 use crate::figures::export_cache::{ExportCache, ExportError};
-use crate::front::answer::{JSON, NO_CACHE, TaggedContent};
 use crate::front::problem::Problem;
+use crate::front::response::{JSON, NO_CACHE, TaggedContent};
 
 /// The size of the log that a file was made from.
 const TREE_SIZE: HeaderName = HeaderName::from_static("tally-tree-size");

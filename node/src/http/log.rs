@@ -13,8 +13,8 @@ use witness::AddCheckpoint;
 
 use crate::Core;
 use crate::cosigning::receipts;
-use crate::front::answer;
 use crate::front::problem::Problem;
+use crate::front::response;
 
 /// `GET /checkpoint`
 pub(super) async fn checkpoint(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
@@ -23,7 +23,7 @@ pub(super) async fn checkpoint(State(core): State<Arc<Core>>) -> Result<Response
     let newest = newest.map_err(|error| unreadable(&error))?.ok_or_else(|| {
         Problem::not_found("this node has no published checkpoint yet; try again later")
     })?;
-    Ok(answer::text(newest.to_bytes()))
+    Ok(response::text(newest.to_bytes()))
 }
 
 /// `GET /tile/<L>/<N>[.p/<W>]`
@@ -54,7 +54,7 @@ async fn tile_response(core: Arc<Core>, path: &str) -> Result<Response, Problem>
         Ok((published_size, bytes))
     });
     let (published_size, bytes) = reading.await?;
-    bytes.map(answer::fixed_bytes).ok_or_else(|| {
+    bytes.map(response::fixed_bytes).ok_or_else(|| {
         Problem::not_found(format!(
             "the log published on this node has {published_size} leaves and no such tile"
         ))
@@ -134,7 +134,7 @@ pub(super) async fn consistency(
         proof,
         checkpoint,
     };
-    Ok(answer::text(body.to_bytes()))
+    Ok(response::text(body.to_bytes()))
 }
 
 /// The sizes in a query.

@@ -3,6 +3,7 @@
 //! of the public log are those of c2sp.org/tlog-tiles, tlog-proof and tlog-witness.
 
 mod checklist;
+mod compressed_json;
 mod election;
 mod events;
 mod feed;
@@ -10,13 +11,12 @@ mod log;
 mod node_status;
 #[cfg(test)]
 mod openapi;
-mod packed;
-mod page;
-mod pages;
 mod receipts;
 mod results;
+mod results_page;
 mod route;
 mod routes;
+mod static_files;
 mod submit;
 mod unit_search;
 mod units;
@@ -31,16 +31,16 @@ use headquarters::readiness::SharedFindings;
 use tonic::Status;
 
 use self::events::EventCache;
-use self::page::PageCache;
 use self::results::ResultsCache;
+use self::results_page::PageCache;
 use crate::Core;
 use crate::figures::export_cache::ExportCache;
-use crate::figures::papers::PaperCache;
+use crate::figures::paper_cache::PaperCache;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::front::is_grpc;
 use crate::front::policy::{PAGE, PROBE, Policies, Policy};
 use crate::front::problem::Problem;
-use crate::headquarters::http::waiting::WaitingCache;
+use crate::headquarters::http::waiting_cache::WaitingCache;
 
 use crate::headquarters::security_keys::Challenges;
 use crate::identity::tls::TlsIdentity;
@@ -105,15 +105,15 @@ impl_from_ref!(core: Core, exports: ExportCache, results: ResultsCache, events: 
 fn pages() -> Vec<(&'static str, Policy, MethodRouter<AppState>)> {
     let (page, probe) = (PAGE.no_figures(), PROBE.no_figures());
     vec![
-        ("/", page, get(pages::page)),
-        ("/report", page, get(pages::page)),
-        ("/check", page, get(pages::page)),
-        ("/feeds", page, get(pages::page)),
+        ("/", page, get(static_files::page)),
+        ("/report", page, get(static_files::page)),
+        ("/check", page, get(static_files::page)),
+        ("/feeds", page, get(static_files::page)),
         ("/disputes", page, get(async || Redirect::to("/#disputes"))),
-        ("/desk", page, get(pages::desk)),
-        ("/assets/{*path}", page, get(pages::page)),
-        ("/worker.js", page, get(pages::page)),
-        ("/tally.webmanifest", page, get(pages::page)),
+        ("/desk", page, get(static_files::desk)),
+        ("/assets/{*path}", page, get(static_files::page)),
+        ("/worker.js", page, get(static_files::page)),
+        ("/tally.webmanifest", page, get(static_files::page)),
         ("/livez", probe, get(async || "ok\n")),
         ("/readyz", probe, get(node_status::readyz)),
     ]

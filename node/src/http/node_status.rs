@@ -12,8 +12,8 @@ use serde::Serialize;
 
 use crate::Core;
 use crate::config::ZoneName;
-use crate::front::answer;
 use crate::front::problem::Problem;
+use crate::front::response;
 use crate::identity::tls::TlsIdentity;
 use crate::operations::readiness;
 
@@ -118,7 +118,7 @@ pub(super) async fn status(
         },
         time_zone: core.publisher.time_zone.clone(),
     };
-    Ok(answer::json(&node))
+    Ok(response::json(&node))
 }
 
 /// Identifies the members' data directories without publishing the incarnations by which peers recognise them.

@@ -19,9 +19,9 @@ use crate::cosigning::checkpoints::Grade;
 use crate::cosigning::receipts::{self, LeafLocation, ReceiptLookup};
 use crate::figures::trace;
 use crate::front::access::Access;
-use crate::front::answer::{self, Format};
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
+use crate::front::response::{self, Format};
 use crate::{Core, ReadFor};
 
 const NOT_HERE: &str = "this node has no such leaf; if it was sent a moment ago, try again";
@@ -67,13 +67,13 @@ pub(super) async fn receipt_response(
     format: Format,
 ) -> Result<Response, Problem> {
     let mut response = match format {
-        Format::File => answer::text(receipt),
+        Format::File => response::text(receipt),
         Format::Json => {
             let receipt = UnverifiedReceipt::parse(&receipt).map_err(|error| {
                 Problem::internal(format!("request the file instead of JSON: {error}"))
             })?;
             let level = level(core, &receipt).await?;
-            answer::json(&ReceiptJson::new(&receipt, level))
+            response::json(&ReceiptJson::new(&receipt, level))
         }
     };
     let vary = HeaderValue::from_static("accept");
@@ -109,7 +109,7 @@ pub(super) fn pending(leaf: LeafRef) -> Response {
         index: leaf.index.get(),
         leaf_hash: leaf.hash.to_hex(),
     };
-    answer::json_with(StatusCode::ACCEPTED, &pending)
+    response::json_with(StatusCode::ACCEPTED, &pending)
 }
 
 /// The ways to name a leaf.
@@ -253,7 +253,7 @@ pub(super) async fn head(
         head: head.into(),
         certified,
     };
-    Ok(answer::json(&report))
+    Ok(response::json(&report))
 }
 
 #[cfg(test)]

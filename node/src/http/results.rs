@@ -11,12 +11,12 @@ use caucus::ContestId;
 use export::Shown;
 use export::canvass::Canvass;
 
-use super::packed::CompressedJson;
+use super::compressed_json::CompressedJson;
 use crate::Core;
-use crate::caching::PublishedHeaders;
+use crate::cache_headers::PublishedHeaders;
 use crate::figures::contest_query::ChosenContest;
-use crate::figures::newest::ResponseCache;
 use crate::figures::outlook::{self, QuestionFilter};
+use crate::figures::response_cache::ResponseCache;
 use crate::figures::snapshot::{self, published};
 use crate::figures::timeline_reader::TimelineReader;
 use crate::figures::{CACHED_SNAPSHOTS, Detail};

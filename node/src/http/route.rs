@@ -11,8 +11,8 @@ use tower_http::CompressionLevel;
 use tower_http::compression::CompressionLayer;
 
 use super::AppState;
-use crate::front::answer::JSON;
 use crate::front::policy::Policy;
+use crate::front::response::JSON;
 
 pub(super) const TEXT: &str = "text/plain";
 pub(super) const BYTES: &str = "application/octet-stream";

@@ -3,20 +3,20 @@
 
 use headquarters::COPY_MEDIA_TYPES;
 
-use super::page::Document;
+use super::results_page::Document;
 use super::route::Schema::{AnyOf, Bytes, Enum, Flag, Named, Number, Object, Text};
 use super::route::{BYTES, Route, TEXT};
 use super::{
-    OPENAPI, checklist, election, events, feed, log, node_status, page, receipts, results, submit,
-    units,
+    OPENAPI, checklist, election, events, feed, log, node_status, receipts, results, results_page,
+    submit, units,
 };
 use crate::figures::contest_query::NamedContest;
-use crate::front::answer::{self, JSON};
 use crate::front::policy::{
     DESK, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC, PUBLIC_RESULTS, REPORT, SHEET, WORK,
 };
+use crate::front::response::{self, JSON};
 use crate::headquarters::http::{
-    acts, calls, chairs, desk, images, lookups, photographs, preview, room, scans, sheets,
+    acts, calls, chairs, desk, images, lookups, overview, photographs, preview, scans, sheets,
 };
 
 const EVENTS_SUMMARY: &str = "Server-sent events: `results` with the statewide figures after each change, and \
@@ -148,12 +148,13 @@ fn results() -> Vec<Route> {
 /// The documents of the results page.
 fn results_page() -> Vec<Route> {
     let document = |path, document| {
-        let handler = move |NamedContest(contest), state| page::document(document, contest, state);
+        let handler =
+            move |NamedContest(contest), state| results_page::document(document, contest, state);
         Route::get(path, PUBLIC_RESULTS.released(), handler).query("contest", Text, PAGE_CONTEST)
     };
     vec![
         Route::get("/v1/contests", PUBLIC_RESULTS.released(), |state| {
-            page::document(Document::Contests, None, state)
+            results_page::document(Document::Contests, None, state)
         })
         .summary("The contests of the election, each with its precincts and its leader by the published figures")
         .json("Contests"),
@@ -182,7 +183,7 @@ fn results_page() -> Vec<Route> {
         Route::get(
             "/v1/page/precinct/{unit}",
             PUBLIC_RESULTS.released(),
-            page::precinct,
+            results_page::precinct,
         )
         .summary("For the results page: one unit, with its sheet if it is published")
         .compressed()
@@ -261,7 +262,7 @@ fn reports() -> Vec<Route> {
             .summary("The node that answers, and whether it accepts reports")
             .json("Node"),
         Route::get("/v1/openapi.json", PUBLIC.no_figures(), async || {
-            answer::json_text(OPENAPI)
+            response::json_text(OPENAPI)
         })
         .summary("This document")
         .returns(&[200], JSON, Object),
@@ -353,7 +354,7 @@ fn previews() -> Vec<Route> {
 /// Overviews for people at headquarters.
 fn overviews() -> Vec<Route> {
     vec![
-        Route::get("/v1/headquarters/room", DESK, room::room)
+        Route::get("/v1/headquarters/room", DESK, overview::room)
             .summary("Open items, the forecast and the nodes, for supervisors")
             .security(ANY_CALLER)
             .returns(&[403], TEXT, Text)
@@ -378,7 +379,7 @@ fn overviews() -> Vec<Route> {
         .accepts(TEXT, Text)
         .returns(&[403], TEXT, Text)
         .json("Readiness"),
-        Route::get("/v1/headquarters/reviews", DESK, room::reviews)
+        Route::get("/v1/headquarters/reviews", DESK, overview::reviews)
             .summary("The reviews that somebody has begun, for signed-in people")
             .security(SIGNED_IN)
             .list("OpenItem"),

@@ -21,9 +21,9 @@ use serde::Serialize;
 use super::receipts::{self, HeadJson};
 use crate::Core;
 use crate::front::Caller;
-use crate::front::answer::{self, Format};
 use crate::front::claim::submitted_note;
 use crate::front::problem::Problem;
+use crate::front::response::{self, Format};
 use crate::submission::{self, DEFAULT_WAIT, RecordError};
 
 /// The header with the effect of recording a note: the name of the outcome.
@@ -73,7 +73,7 @@ fn refused(refusal: &Refusal, head: Option<Head>) -> Response {
         advice: refusal.advice(),
         head: head.map(Into::into),
     };
-    answer::json_with(status_of(refusal.class()), &refused)
+    response::json_with(status_of(refusal.class()), &refused)
 }
 
 fn status_of(class: RefusalClass) -> StatusCode {

@@ -17,9 +17,9 @@ use crate::figures::contest_query::NamedContest;
 use crate::figures::trace;
 use crate::figures::unit::{UnitRow, county_name};
 use crate::front::access::Access;
-use crate::front::answer;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
+use crate::front::response;
 use crate::headquarters::http::scans::{self, ReleasedScan};
 use crate::{Core, ReadFor};
 
@@ -67,7 +67,7 @@ pub(super) async fn list(
         }
         Ok(rows)
     });
-    Ok(answer::json(&rows.await?))
+    Ok(response::json(&rows.await?))
 }
 
 /// A unit's trace with its row of the results.
@@ -111,7 +111,7 @@ pub(super) async fn unit(
         result,
         scans: scans.await?,
     };
-    Ok(answer::json(&unit))
+    Ok(response::json(&unit))
 }
 
 /// The data that a chair's page needs before the first figure is entered.
@@ -208,7 +208,7 @@ pub(super) async fn sheet(
         }))
     });
     let sheet = read.await?.ok_or_else(|| unknown_unit(&unit))?;
-    Ok(answer::json(&sheet))
+    Ok(response::json(&sheet))
 }
 
 /// The owner of a card.
@@ -232,7 +232,7 @@ pub(super) async fn card(
     let key = found.await?;
     let key = key.ok_or_else(|| Problem::not_found("no unit of this election has this key"))?;
     let name = key.name.to_string();
-    Ok(answer::json(&CardOwner { name }))
+    Ok(response::json(&CardOwner { name }))
 }
 
 fn unknown_unit(unit: &str) -> Problem {

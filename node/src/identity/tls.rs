@@ -1,5 +1,5 @@
-//! Reads certificates, with the names in them and their expiry. `admitted.rs` decides which certificates may call this
-//! node.
+//! Reads certificates, with the names in them and their expiry. `membership.rs` decides which certificates may call
+//! this node.
 
 use std::net::{Ipv4Addr, Ipv6Addr};
 use std::path::Path;

@@ -1,12 +1,12 @@
 //! The listener for metrics and health checks: HTTP, with TLS and a token if configured. All requests are read-only.
 
+pub(crate) mod canary_reports;
 pub(crate) mod gauges;
-pub(crate) mod judge;
 pub(crate) mod last_minute;
+pub(crate) mod leader_watchdog;
 pub(crate) mod observations;
-pub(crate) mod path_test;
 pub(crate) mod readiness;
-pub(crate) mod test_reports;
+pub(crate) mod self_test;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -7,7 +7,7 @@ use receipt::OrderVerb;
 use replica::{FormerVoter, PeerNode, ReplicaStatus, Role};
 
 use super::OrderRefusal;
-use super::rules::ManifestMembers;
+use super::manifest_members::ManifestMembers;
 use crate::Core;
 
 /// Adds a member, gives votes to exactly the named members, or removes a member. The change is based on the membership

@@ -3,19 +3,19 @@
 //! ```text
 //!   note ─► read ─► authorization.rs   election, time, key of an active administrator, not used before
 //!               └─► members.rs         the change, which the leader can also decide itself (`cluster::voters`)
-//!                   └─► rules.rs       voters follow the manifest's node lines; a node that left stays away
+//!                   └─► manifest_members.rs   voters follow the manifest's node lines; a node that left stays away
 //! ```
-//! A freeze of the build is saved and passed on to the other nodes (`freeze.rs`). Cosigning resumes after a comparison
-//! with the other nodes (`cosigning::order`). `grpc::cluster` carries out all other orders. The log records only the
-//! change itself.
+//! A freeze of the build is saved and passed on to the other nodes (`restrict_builds.rs`). Cosigning resumes after a
+//! comparison with the other nodes (`cosigning::resume_order`). `grpc::cluster` carries out all other orders. The log
+//! records only the change itself.
 
 pub(crate) mod administrators;
+pub(crate) mod allowed_builds;
 pub(crate) mod authorization;
-pub(crate) mod build_freeze;
-pub(crate) mod freeze;
+pub(crate) mod manifest_members;
 pub(crate) mod members;
+pub(crate) mod restrict_builds;
 pub(crate) mod rule_level;
-pub(crate) mod rules;
 pub(crate) mod seen_orders;
 
 use proto::v1;

@@ -32,7 +32,7 @@ use crate::consensus::{incarnations, step_down, write_state};
 use crate::cosigning::witness::WitnessClient;
 use crate::cosigning::{gossip, publish, rounds};
 use crate::directory::disk::Disk;
-use crate::directory::{admitted, deleted_files, open};
+use crate::directory::{deleted_files, membership, open};
 use crate::figures::export_cache::ExportCache;
 use crate::front::listeners::{Listeners, Port, sweep};
 use crate::front::policy::Policies;
@@ -44,7 +44,7 @@ use crate::identity::credentials::Credentials;
 use crate::identity::keys::NodeKeys;
 use crate::identity::tls::{self, PeerCredentials};
 use crate::identity::whoami::Whoami;
-use crate::operations::{self, MetricsToken, judge};
+use crate::operations::{self, MetricsToken, leader_watchdog};
 use crate::process::clock::{Clock, SystemClock};
 use crate::process::secrets::Exposure;
 use crate::process::start_error::StartError;
@@ -518,7 +518,7 @@ fn peer_guard(core: &Core) -> PeerGuard {
         whoami.ordinal,
         Incarnations::new(core.disk.incarnation.to_string(), lookup)
             .with_lost_flag(Arc::clone(&core.lost_directory)),
-        admitted::peer_check(Arc::clone(&core.disk.admitted), check_name),
+        membership::peer_check(Arc::clone(&core.disk.admitted), check_name),
     )
 }
 
@@ -535,7 +535,7 @@ fn spawn_tasks(tasks: &Tasks, core: &Arc<Core>, health: &HealthReporter) {
     tasks.spawn("erase", erase::run(core()));
     tasks.spawn("observe", observe::run(core(), health.clone()));
     tasks.spawn("leaders", observe::watch_leaders(core()));
-    tasks.spawn("judge", judge::run(core()));
+    tasks.spawn("judge", leader_watchdog::run(core()));
     tasks.spawn("step_down", step_down::run(core()));
     tasks.spawn("voters", voters::run(core()));
 }

@@ -2,7 +2,7 @@
 //!
 //! | step | where | purpose |
 //! | --- | --- | --- |
-//! | enter | `front/enter.rs` | takes a permit before any signature is checked |
+//! | enter | `front/middleware.rs` | takes a permit before any signature is checked |
 //! | propose | [`propose`] | rejects invalid notes after one check; a majority stores authentic ones, and every node
 //! judges them |
 //! | route | [`leader`] | finds the leader, so that clients need not know it |
@@ -17,7 +17,7 @@ mod leader;
 mod lost_cards;
 mod propose;
 mod receipt;
-mod refill;
+mod recovery_gate;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -36,7 +36,7 @@ pub(crate) use self::propose::{
     check_open, record_first, record_forwarded, record_test, verify_ahead,
 };
 pub(crate) use self::receipt::{AwaitedReceipts, deliver_receipts};
-pub(crate) use self::refill::RefillGate;
+pub(crate) use self::recovery_gate::RefillGate;
 use crate::Core;
 use crate::front::Caller;
 

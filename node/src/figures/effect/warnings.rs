@@ -11,7 +11,7 @@ use receipt::Leaf;
 use receipt::leaf::{Amendment, CertifiedTotals, Decision, Gate, Role, Scope};
 
 use super::{NodeFacts, PreviewDetails, certified_totals, release_decision, scope_name};
-use crate::figures::{early, trace};
+use crate::figures::{early_reports, trace};
 
 /// Most acts need two signers of one role.
 const PAIRED_ROLES: [Role; 5] = [
@@ -156,7 +156,7 @@ impl<T: Tables> WarningList<'_, T> {
             (Some(Leaf::Manifest(_)), _) => "the log was recovered".to_owned(),
             _ => "results were withheld".to_owned(),
         };
-        let time = (self.node.recorded_at)(index).or(early::claimed_time(&view, index)?);
+        let time = (self.node.recorded_at)(index).or(early_reports::claimed_time(&view, index)?);
         Ok(Warning {
             names,
             time: time.map_or(0, note::UnixSeconds::get),

@@ -16,15 +16,15 @@ use serde::Serialize;
 use telemetry::{DeskAccess, Lane};
 
 use super::desk::{CallerKind, desk_response};
-use super::refused::refused;
+use super::refusal::refused;
 use super::sign_in::{self, CommandWithSession};
-use super::waiting::WaitingCache;
+use super::waiting_cache::WaitingCache;
 use super::{access_log, lookups, signed_in};
 use crate::Core;
 use crate::consensus::barrier;
 use crate::front::claim::session;
 use crate::front::problem::Problem;
-use crate::front::{Caller, answer, networks};
+use crate::front::{Caller, networks, response};
 use crate::headquarters::security_keys::Challenges;
 use crate::headquarters::work;
 
@@ -57,7 +57,7 @@ pub(crate) async fn act(
         networks::check(&core.desks, &extensions)?;
     }
     if let DeskRequest::Card { key, card } = &request {
-        return Ok(answer::json(&sign_in::card(&core, key, card).await?));
+        return Ok(response::json(&sign_in::card(&core, key, card).await?));
     }
     if let DeskRequest::FindCode { code, unit } = request {
         return lookups::find_code(&core, &headers, code, unit).await;
@@ -165,7 +165,7 @@ async fn new_challenge(
         challenge: challenge.ok_or_else(|| Problem::unavailable("try again in a minute"))?,
         credentials: credentials.into_iter().map(|key| key.id).collect(),
     };
-    Ok(answer::json(&response))
+    Ok(response::json(&response))
 }
 
 /// The security keys of a person.

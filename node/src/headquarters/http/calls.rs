@@ -10,11 +10,11 @@ use axum::response::Response;
 use headquarters::{CallStatus, EnteredReport, Headquarters, MessageToChair};
 use ledger::View;
 
-use super::waiting::WaitingCache;
+use super::waiting_cache::WaitingCache;
 use crate::front::claim::signed_request;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
-use crate::front::{Caller, answer};
+use crate::front::{Caller, response};
 use crate::{Core, ReadFor};
 
 /// `GET /v1/units/{unit}/call`. A caller without a signed request, such as a page of an earlier release, gets an empty
@@ -28,7 +28,7 @@ pub(crate) async fn call(
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
     let Some(signed_request) = signed_request(&headers) else {
-        return Ok(answer::json(&CallStatus::default()));
+        return Ok(response::json(&CallStatus::default()));
     };
     let path_unit = id.clone();
     let read = core.read_tables(ReadFor::Chair, move |core, tables| {
@@ -64,5 +64,5 @@ pub(crate) async fn call(
             counts,
         }),
     };
-    Ok(answer::json(&call))
+    Ok(response::json(&call))
 }

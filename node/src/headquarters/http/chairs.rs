@@ -7,10 +7,10 @@ use axum::response::Response;
 use headquarters::Refusal;
 
 use super::signed_in::SignedIn;
-use super::waiting::WaitingCache;
+use super::waiting_cache::WaitingCache;
 use crate::Core;
-use crate::front::answer;
 use crate::front::problem::Problem;
+use crate::front::response;
 
 /// `GET /v1/headquarters/chairs`
 pub(crate) async fn chairs(
@@ -22,5 +22,5 @@ pub(crate) async fn chairs(
         return Err(Refusal::NotYours.into());
     }
     let chairs = waiting.chairs(&core).await?;
-    Ok(answer::json(&*chairs))
+    Ok(response::json(&*chairs))
 }

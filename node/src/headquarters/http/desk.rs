@@ -15,12 +15,12 @@ use ledger::{Fault, RuleChange, Tables, View};
 use note::b64;
 use receipt::leaf::Role as KeyRole;
 
-use super::waiting::WaitingCache;
-use crate::caching::CONFIRMED_AGO;
+use super::waiting_cache::WaitingCache;
+use crate::cache_headers::CONFIRMED_AGO;
 use crate::figures::snapshot::confirmed_ms_ago;
 use crate::front::claim::session;
 use crate::front::problem::Problem;
-use crate::front::{answer, networks};
+use crate::front::{networks, response};
 use crate::headquarters::erase;
 use crate::{Core, ReadFor};
 
@@ -117,7 +117,7 @@ pub(super) async fn desk_response(
         }
         Ok(desk)
     });
-    Ok(answer::json(&reading.await?))
+    Ok(response::json(&reading.await?))
 }
 
 /// The keys that still need the signatures of two registrars.

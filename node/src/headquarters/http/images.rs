@@ -12,9 +12,9 @@ use serde::Serialize;
 use super::photographs;
 use super::signed_in::SignedIn;
 use crate::Core;
-use crate::front::answer;
 use crate::front::path::image_hash;
 use crate::front::problem::Problem;
+use crate::front::response;
 use crate::headquarters::images::{ImageError, UploadState, append_part, find};
 
 /// The progress of an upload.
@@ -42,7 +42,7 @@ pub(crate) async fn upload_part(
             return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, message));
         }
     };
-    Ok(answer::json(&UploadProgress { bytes, stored }))
+    Ok(response::json(&UploadProgress { bytes, stored }))
 }
 
 /// `GET /v1/images/{image}`: for signed-in people and registrars only, because a photograph may show names.

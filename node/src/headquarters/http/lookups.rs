@@ -8,11 +8,11 @@ use axum::http::HeaderMap;
 use axum::response::Response;
 use headquarters::{CodeLookup, Refusal};
 
-use super::refused::refused;
+use super::refusal::refused;
 use super::signed_in::{SignedIn, person};
 use crate::Core;
-use crate::front::answer;
 use crate::front::problem::Problem;
+use crate::front::response;
 use crate::headquarters::work;
 
 /// Looks up a code for a signed-in person.
@@ -25,7 +25,7 @@ pub(super) async fn find_code(
     person(core, headers).await?.ok_or(Refusal::SignedOut)?;
     let found = work::read(core, move |work| work.find_code(&code, unit.as_deref()));
     Ok(match found.await? {
-        Ok(found) => answer::json(&CodeLookup { found }),
+        Ok(found) => response::json(&CodeLookup { found }),
         Err(refusal) => refused(&refusal),
     })
 }
@@ -38,5 +38,5 @@ pub(crate) async fn history(
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::SignedOut)?;
     let history = work::read(&core, move |work| work.history_of(&unit));
-    Ok(answer::json(&history.await?))
+    Ok(response::json(&history.await?))
 }

@@ -12,7 +12,7 @@ use receipt::leaf::Role;
 use super::signed_in::SignedIn;
 use crate::Core;
 use crate::front::problem::Problem;
-use crate::front::{answer, claim};
+use crate::front::{claim, response};
 use crate::headquarters::work;
 
 /// `GET /v1/headquarters/photographs`
@@ -30,7 +30,7 @@ pub(crate) async fn list(
         return Err(Problem::new(StatusCode::UNAUTHORIZED, message));
     }
     let photographs = work::read(&core, |work| work.photographs()).await?;
-    Ok(answer::json(&photographs))
+    Ok(response::json(&photographs))
 }
 
 /// Whether a registrar's valid request to read came with a call.

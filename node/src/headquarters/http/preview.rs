@@ -17,11 +17,11 @@ use serde::Serialize;
 
 use crate::consensus::barrier;
 use crate::figures::contest_query::ChosenContest;
-use crate::figures::papers::PaperCache;
+use crate::figures::paper_cache::PaperCache;
 use crate::figures::snapshot::published;
 use crate::figures::{Detail, effect, snapshot};
-use crate::front::answer;
 use crate::front::problem::Problem;
+use crate::front::response;
 use crate::{Core, ReadFor};
 
 /// `GET /v1/headquarters/preview?act=&county=&unit=&named=&contest=`
@@ -36,7 +36,7 @@ pub(crate) async fn preview(
         let view = View::new(&overlay).of_contest(contest);
         snapshot::read(core, &view, Detail::Areas, Shown::Released)
     });
-    Ok(answer::json(&published(&reading.await?)))
+    Ok(response::json(&published(&reading.await?)))
 }
 
 /// `GET /v1/headquarters/page?act=&county=&unit=&named=`: the same as the results page would get it.
@@ -54,7 +54,7 @@ pub(crate) async fn page(
         }
         Ok(totals)
     });
-    Ok(answer::json(&reading.await?))
+    Ok(response::json(&reading.await?))
 }
 
 /// `GET /v1/headquarters/published`: the totals of the results page, with the reasons that an embargo hides there.
@@ -66,7 +66,7 @@ pub(crate) async fn with_reasons(State(core): State<Arc<Core>>) -> Result<Respon
         }
         Ok(totals)
     });
-    Ok(answer::json(&reading.await?))
+    Ok(response::json(&reading.await?))
 }
 
 /// A publish or hold that is not signed yet.
@@ -127,7 +127,7 @@ pub(crate) async fn effect(
     // Another node may have recorded an act a moment ago. Without a leader, this node's state is the best there is.
     let _ = barrier::wait(&core).await;
     let effect = effect::read(&core, ReadFor::Chair, effect_query).await?;
-    Ok(answer::json(&effect))
+    Ok(response::json(&effect))
 }
 
 /// The totals that publishers certify.
@@ -151,6 +151,6 @@ pub(crate) async fn totals(State(core): State<Arc<Core>>) -> Result<Response, Pr
     });
     let message =
         "results have changed since the last totals in the log; close the night again first";
-    let totals = newest.await?.map(|totals| answer::json(&totals));
+    let totals = newest.await?.map(|totals| response::json(&totals));
     totals.ok_or_else(|| Problem::new(StatusCode::CONFLICT, message))
 }

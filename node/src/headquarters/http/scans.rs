@@ -15,11 +15,11 @@ use serde::Serialize;
 
 use super::images::check_viewer;
 use super::signed_in::SignedIn;
-use crate::caching::PublishedHeaders;
+use crate::cache_headers::PublishedHeaders;
 use crate::figures::unit::county_name;
-use crate::front::answer::{self, TaggedContent};
 use crate::front::path::image_hash;
 use crate::front::problem::Problem;
+use crate::front::response::{self, TaggedContent};
 use crate::headquarters::images::find;
 use crate::{Core, ReadFor};
 
@@ -132,5 +132,5 @@ pub(crate) async fn list(
             scans: listed.collect(),
         })
     });
-    Ok(answer::json(&reading.await?))
+    Ok(response::json(&reading.await?))
 }

@@ -12,11 +12,11 @@ use receipt::leaf::Channel;
 use serde::Serialize;
 
 use super::signed_in::SignedIn;
-use crate::figures::papers::PaperCache;
+use crate::figures::paper_cache::PaperCache;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::figures::unit::UnitRow;
-use crate::front::answer;
 use crate::front::problem::Problem;
+use crate::front::response;
 use crate::headquarters::work;
 use crate::{Core, ReadFor};
 
@@ -78,7 +78,7 @@ pub(crate) async fn list(
         });
         Ok(rows.collect())
     });
-    Ok(answer::json(&reading.await?))
+    Ok(response::json(&reading.await?))
 }
 
 fn names<T: Tables>(work: &Headquarters<'_, T>) -> Result<BTreeMap<PersonNumber, String>, Fault> {
@@ -102,5 +102,5 @@ pub(crate) async fn sheet(
             people: names(work)?,
         })
     });
-    Ok(answer::json(&reading.await?))
+    Ok(response::json(&reading.await?))
 }

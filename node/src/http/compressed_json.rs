@@ -13,8 +13,8 @@ use serde::Serialize;
 
 use crate::Core;
 use crate::figures::Compressed;
-use crate::front::answer::{JSON, NO_CACHE, TaggedContent, accepts_encoding};
 use crate::front::problem::Problem;
+use crate::front::response::{JSON, NO_CACHE, TaggedContent, accepts_encoding};
 
 /// JSON, plain and compressed, with a tag that changes with its content.
 #[derive(Debug)]

@@ -11,8 +11,8 @@ use ledger::View;
 use super::signed_in::SignedIn;
 use crate::figures::progress::Progress;
 use crate::figures::timeline_reader::TimelineReader;
-use crate::front::answer;
 use crate::front::problem::Problem;
+use crate::front::response;
 use crate::{Core, ReadFor};
 
 /// `GET /v1/headquarters/room`
@@ -44,7 +44,7 @@ pub(crate) async fn room(
             machines: machines(core),
         })
     });
-    Ok(answer::json(&reading.await?))
+    Ok(response::json(&reading.await?))
 }
 
 /// `GET /v1/headquarters/reviews`: the reviews that somebody has begun, for signed-in people.
@@ -58,7 +58,7 @@ pub(crate) async fn reviews(
         items.retain(|item| item.queue == headquarters::Queue::Review);
         Ok(items)
     });
-    Ok(answer::json(&reading.await?))
+    Ok(response::json(&reading.await?))
 }
 
 pub(crate) fn machines(core: &Core) -> Machines {

@@ -4,8 +4,8 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use headquarters::{ActRefusal, Refusal};
 
-use crate::front::answer;
 use crate::front::problem::Problem;
+use crate::front::response;
 
 /// A refusal as a plain sentence, for requests that are not acts.
 impl From<Refusal> for Problem {
@@ -21,7 +21,7 @@ pub(super) fn refused(refusal: &Refusal) -> Response {
         message: refusal.to_string(),
         refusal,
     };
-    answer::json_with(status_of(refusal), &refused)
+    response::json_with(status_of(refusal), &refused)
 }
 
 const fn status_of(refusal: &Refusal) -> StatusCode {

@@ -1,4 +1,5 @@
-//! The freeze of the build that this node has received, kept on its disk as the signed note.
+//! The builds of the node that may take part. An administrator names them in a signed note, a *freeze*, which each node
+//! keeps on its disk.
 //!
 //! A node does not start if a freeze excludes its build. The freeze on its own disk may be outdated, so it asks the
 //! other nodes at the start, and is not ready until one of them has answered. A node that was ready before it received

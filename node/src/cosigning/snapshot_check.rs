@@ -12,7 +12,7 @@ use note::SignedCheckpoint;
 use replica::rocks::RocksState;
 use store::StateDb;
 
-use crate::cosigning::heads::own_root;
+use crate::cosigning::tree_heads::own_root;
 use crate::process::lock;
 
 /// The database that was checked last.

@@ -12,8 +12,8 @@ use bytes::Bytes;
 use pages::{PageFile, PageFiles};
 
 use crate::Core;
-use crate::front::answer::{IMMUTABLE, SHARED_CACHE, TaggedContent, accepts_encoding};
 use crate::front::networks;
+use crate::front::response::{IMMUTABLE, SHARED_CACHE, TaggedContent, accepts_encoding};
 
 /// The page that is shown if the pages were not built.
 const NOT_BUILT_PAGE: &str = "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>Tally</title>\n\

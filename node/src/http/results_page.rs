@@ -12,14 +12,14 @@ use export::Shown;
 use export::page::{Colours, Contests, Counties, Precinct, Precincts, Scan, Totals};
 use ledger::{Fault, Tables, View};
 
-use super::packed::CompressedJson;
-use crate::caching::PublishedHeaders;
-use crate::figures::newest::ResponseCache;
-use crate::figures::papers::PaperCache;
+use super::compressed_json::CompressedJson;
+use crate::cache_headers::PublishedHeaders;
+use crate::figures::paper_cache::PaperCache;
+use crate::figures::response_cache::ResponseCache;
 use crate::figures::timeline_reader::TimelineReader;
-use crate::front::answer;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
+use crate::front::response;
 use crate::headquarters::http::scans;
 use crate::process::lock;
 use crate::{Core, ReadFor};
@@ -166,7 +166,7 @@ pub(super) async fn precinct(
         }));
         Ok(Some(precinct))
     });
-    let response = reading.await?.map(|it| answer::json(&it));
+    let response = reading.await?.map(|it| response::json(&it));
     let not_found = || Problem::not_found(format!("the roster has no unit `{unit}`"));
     Ok((published, response.ok_or_else(not_found)).into_response())
 }

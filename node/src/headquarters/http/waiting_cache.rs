@@ -13,7 +13,7 @@ use std::time::Duration;
 use headquarters::readiness::Headcount;
 use headquarters::{CallProgress, ChairsBoard, Messages};
 
-use crate::figures::newest::ResponseCache;
+use crate::figures::response_cache::ResponseCache;
 use crate::headquarters::work::{self, WaitingWork};
 use crate::{Core, ReadError, ReadFor};
 

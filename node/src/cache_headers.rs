@@ -11,8 +11,8 @@ use axum::response::{IntoResponseParts, ResponseParts};
 
 use crate::Core;
 use crate::figures::snapshot::confirmed_ms_ago;
-use crate::front::answer::SHARED_CACHE;
 use crate::front::problem::Problem;
+use crate::front::response::SHARED_CACHE;
 
 /// The time since a leader last confirmed this node's state, in milliseconds.
 pub(crate) const CONFIRMED_AGO: HeaderName = HeaderName::from_static("tally-leader-heard-ms-ago");

@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
 use crate::consensus::barrier;
 use crate::cosigning::rounds;
-use crate::process::disk_turns::DiskPermits;
+use crate::process::disk_permits::DiskPermits;
 use crate::{Core, submission};
 
 /// How long a test may take. With flushes below the limit of the check `store`, it takes less.

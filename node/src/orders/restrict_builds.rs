@@ -1,4 +1,4 @@
-//! A freeze of the build, from an administrator or from another node.
+//! Accepts a new list of allowed builds (a freeze), from an administrator or from another node.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use super::authorization::{MAX_AGE_SECONDS, check_election, malformed, no_author
 use super::{OrderError, OrderRefusal};
 use crate::Core;
 use crate::orders::administrators;
-use crate::orders::build_freeze::SignedFreeze;
+use crate::orders::allowed_builds::SignedFreeze;
 
 /// Accepts an administrator's freeze. A node refuses a freeze that excludes its own build, because the administrator
 /// has probably given a wrong name.
