@@ -48,9 +48,9 @@ use witness::gossip::{Gossip, Stand};
 use crate::config::{Config, Desks, Publisher};
 use crate::consensus::peer_calls::PeerCalls;
 use crate::cosigning::active_manifest::{ActiveManifest, ActiveManifests};
-use crate::cosigning::completions::Completions;
+use crate::cosigning::completions::CompletionTracker;
 use crate::cosigning::evidence::Evidence;
-use crate::cosigning::snapshot_check::VettedDatabase;
+use crate::cosigning::snapshot_check::SnapshotCheck;
 use crate::cosigning::stale_directory::PeerRecords;
 use crate::cosigning::stop::{CosigningStop, StopKind};
 use crate::directory::disk::Disk;
@@ -59,7 +59,7 @@ use crate::front::request_id::RequestIds;
 use crate::identity::whoami::Whoami;
 use crate::operations::last_minute::LastMinute;
 use crate::operations::observations::Observations;
-use crate::operations::self_test::PathTests;
+use crate::operations::self_test::SelfTester;
 use crate::orders::seen_orders::SeenOrders;
 use crate::process::clock::Clock;
 use crate::process::disk_permits::DiskPermits;
@@ -67,10 +67,10 @@ use crate::process::fatal_error::FatalError;
 use crate::process::start_error::error_chain;
 use crate::process::throttle::Throttle;
 use crate::process::{blocking, lock};
-use crate::submission::{AwaitedReceipts, NextBatch, RefillGate};
+use crate::submission::{AwaitedReceipts, NextBatch, RecoveryGate};
 
 pub use process::start_error::StartError;
-pub use start::{Addresses, Node, Parts, RunningNode, check};
+pub use start::{Addresses, Environment, Node, RunningNode, check};
 
 /// This build: the version, and in a package also the day and the commit. Every output shows the same text.
 pub const VERSION: &str = match option_env!("TALLY_BUILD") {
@@ -105,9 +105,9 @@ pub(crate) struct Core {
     /// The networks from which people may work at headquarters.
     pub(crate) desks: Desks,
     /// Other web servers that serve this election's pages.
-    pub(crate) pages: Vec<String>,
+    pub(crate) page_origins: Vec<String>,
     /// The addresses at which all nodes serve pages without TLS, if they run on one machine.
-    pub(crate) plain_pages: Vec<String>,
+    pub(crate) http_origins: Vec<String>,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) metrics: Arc<Metrics>,
     pub(crate) admission: Admission,
@@ -116,31 +116,31 @@ pub(crate) struct Core {
     pub(crate) disk: Disk,
     pub(crate) evidence: Evidence,
     pub(crate) manifests: ActiveManifests,
-    pub(crate) vetted: VettedDatabase,
+    pub(crate) snapshot_check: SnapshotCheck,
     pub(crate) peers: PeerCalls,
     pub(crate) peer_records: PeerRecords,
-    pub(crate) refill: RefillGate,
+    pub(crate) recovery_gate: RecoveryGate,
     /// When this process started, in Unix milliseconds: tells its runs apart.
     pub(crate) run_id: u64,
     pub(crate) request_ids: RequestIds,
     /// How long operators can still return to the previous release after an upgrade.
     pub(crate) rollback_window: Duration,
     /// How far apart the machines are: the configured heartbeat as a multiple of the default one, and at least 1.
-    pub(crate) distance: u64,
+    pub(crate) latency_factor: u64,
     /// The rule level that a release must know to use this data directory, as far as this run has written it to disk.
     pub(crate) required_level: AtomicU32,
     /// Administrators' orders that this node has already seen.
-    pub(crate) orders: SeenOrders,
+    pub(crate) seen_orders: SeenOrders,
     /// Commands that wait to be proposed.
     pub(crate) next_batch: NextBatch,
     /// Callers that wait for a receipt.
     pub(crate) awaited_receipts: AwaitedReceipts,
     pub(crate) last_minute: LastMinute,
-    pub(crate) path_tests: PathTests,
+    pub(crate) self_tester: SelfTester,
     /// Limits how often bundles are examined.
     pub(crate) bundle_checks: Throttle,
     /// Cancelled when the node begins to stop: streams end, and submissions are refused.
-    pub(crate) draining: CancellationToken,
+    pub(crate) shutdown: CancellationToken,
     /// The error that ends the node, set once.
     pub(crate) fatal: Arc<FatalError>,
     /// Whether other members expect an earlier data directory of this node.
@@ -161,7 +161,7 @@ pub(crate) struct Core {
     /// Whether the election is known to have no embargo, or none any more. It never becomes false again.
     is_public: AtomicBool,
     /// Which nodes need not be sent the newest checkpoint at once.
-    pub(crate) completions: Completions,
+    pub(crate) completions: CompletionTracker,
 }
 
 /// Concurrent reads for each kind of caller: a quarter of the threads that may block (`READER_THREADS` in `main.rs`), and at
@@ -210,31 +210,32 @@ impl Core {
         Self {
             publisher: config.publisher.clone(),
             desks: config.desks.clone(),
-            pages: [config.api.pages.clone(), config.plain_pages()].concat(),
-            plain_pages: config.plain_pages(),
+            page_origins: [config.api.pages.clone(), config.http_origins()].concat(),
+            http_origins: config.http_origins(),
             run_id,
             request_ids: RequestIds::new(&whoami.id, run_id),
             clock,
             admission: Admission::new(config.limits, Arc::clone(&metrics)),
             metrics,
             // All reports on the disk were checked when it was opened.
-            vetted: VettedDatabase::new(replica.state()),
+            snapshot_check: SnapshotCheck::new(replica.state()),
             replica,
             evidence,
             manifests: ActiveManifests::default(),
             peers,
             peer_records: PeerRecords::default(),
-            refill: RefillGate::default(),
+            recovery_gate: RecoveryGate::default(),
             rollback_window: Duration::from_secs(config.upgrade.way_back_seconds),
-            distance: (config.raft.heartbeat_ms / config::Raft::default().heartbeat_ms).max(1),
+            latency_factor: (config.raft.heartbeat_ms / config::Raft::default().heartbeat_ms)
+                .max(1),
             required_level: AtomicU32::new(0),
-            orders: SeenOrders::default(),
+            seen_orders: SeenOrders::default(),
             next_batch: NextBatch::default(),
             awaited_receipts: AwaitedReceipts::default(),
             last_minute: LastMinute::default(),
-            path_tests: PathTests::default(),
+            self_tester: SelfTester::default(),
             bundle_checks: Throttle::new(),
-            draining: CancellationToken::new(),
+            shutdown: CancellationToken::new(),
             fatal: Arc::clone(&disk.fatal),
             lost_directory: Arc::default(),
             disk,
@@ -247,7 +248,7 @@ impl Core {
             observed: Mutex::default(),
             has_own_origin: AtomicBool::new(false),
             is_public: AtomicBool::new(false),
-            completions: Completions::default(),
+            completions: CompletionTracker::default(),
             whoami,
         }
     }
@@ -320,14 +321,14 @@ impl Core {
                 ReadFor::Public => core.public_reads.acquire().await.ok(),
             };
             let reader = Arc::clone(&core);
-            let read = blocking::run(move || reader.read_here(work)).await;
+            let read = blocking::run(move || reader.read_inline(work)).await;
             Ok(read.map_err(|_interrupted| ReadError::Interrupted)??)
         })
     }
 
     /// Reads one consistent state on the current thread. For a few rows that are in memory, this costs less than
     /// waking another thread.
-    pub(crate) fn read_here<T>(
+    pub(crate) fn read_inline<T>(
         &self,
         work: impl FnOnce(&Self, &FrozenTables<'_>) -> Result<T, Fault>,
     ) -> Result<T, Fault> {
@@ -347,12 +348,12 @@ impl Core {
 
     /// The manifest that is active now.
     pub(crate) fn active_manifest_now(&self) -> Result<Option<Arc<ActiveManifest>>, ReadError> {
-        Ok(self.read_here(|core, tables| core.manifests.current(&View::new(tables)))?)
+        Ok(self.read_inline(|core, tables| core.manifests.current(&View::new(tables)))?)
     }
 
     /// Whether the leaves of a lost log are being imported. The active manifest then still has the origin of the lost
     /// log, not this node's.
-    pub(crate) fn recovering(&self) -> Result<bool, ReadError> {
+    pub(crate) fn is_recovering(&self) -> Result<bool, ReadError> {
         Ok(self.has_own_manifest()? == Some(false))
     }
 
@@ -375,7 +376,7 @@ impl Core {
 
     /// Whether this log is meant to give receipts now: it has begun, and no recovery has replaced it.
     pub(crate) fn gives_receipts(&self) -> bool {
-        self.has_begun().is_ok_and(|has_begun| has_begun) && !self.disk.retired.is_retired()
+        self.has_begun().is_ok_and(|has_begun| has_begun) && !self.disk.retirement.is_retired()
     }
 
     /// The number of leaves that this node has applied.
@@ -385,7 +386,7 @@ impl Core {
 
     /// Admits this node's directory to a running cluster.
     pub(crate) fn join(&self) -> Result<(), tonic::Status> {
-        self.disk.admitted.join().map_err(|error| {
+        self.disk.membership.join().map_err(|error| {
             tracing::error!(%error, "the admission could not be saved");
             self.fail_on_disk_error(&error);
             tonic::Status::internal("the admission could not be saved on this node's disk")
@@ -399,11 +400,11 @@ impl Core {
         let (flushed, now) = (self.disk.log.flushed_end(), self.uptime());
         let since = self.observed().unflushed.update(accepted, flushed, now);
         let log_stall = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
-        log_stall.max(self.disk.cosigner.flushing_for())
+        log_stall.max(self.disk.cosigner.flush_wait())
     }
 
     /// Whether this node belongs to a cluster.
-    pub(crate) fn initialized(&self) -> bool {
+    pub(crate) fn is_initialized(&self) -> bool {
         self.replica
             .read_status(|status| !status.members.nodes.is_empty())
     }
@@ -427,7 +428,7 @@ impl Core {
     }
 
     /// This node's standing among `nodes` nodes, as the gossip shows it.
-    pub(crate) fn agreement(&self, nodes: usize) -> Stand {
+    pub(crate) fn state_agreement(&self, nodes: usize) -> Stand {
         let now = self.started.elapsed();
         self.gossip().stand(nodes, now)
     }
@@ -487,7 +488,7 @@ impl Core {
     }
 
     /// Whether this node believes that it is the leader.
-    pub(crate) fn leads(&self) -> bool {
+    pub(crate) fn is_leader(&self) -> bool {
         self.replica
             .read_status(|status| status.role == Role::Leader)
     }

@@ -10,7 +10,7 @@ use clap::Parser;
 use node::config::Config;
 use node::process::installation::SavedBuilds;
 use node::start::service_manager;
-use node::{Node, Parts, StartError};
+use node::{Environment, Node, StartError};
 use printable::journal::{self, Priority};
 use telemetry::logging::{self, Levels};
 use telemetry::output::QueuedOutput;
@@ -180,7 +180,7 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), StartEr
     let mut interrupt = listen(SignalKind::interrupt())?;
     let mut reload = listen(SignalKind::hangup())?;
     service_manager::notify_status("opening the data directory");
-    let node = Node::start(config, Parts::for_this_machine()?).await?;
+    let node = Node::start(config, Environment::for_this_machine()?).await?;
     service_manager::notify_ready();
     let mut reporting = Box::pin(service_manager::report(&node));
     let failure = loop {

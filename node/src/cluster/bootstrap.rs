@@ -18,7 +18,7 @@ use store::Incarnation;
 use tonic::Status;
 
 use crate::Core;
-use crate::consensus::peer_calls::Support;
+use crate::consensus::peer_calls::ReleaseFeatures;
 use crate::directory::membership::AdmitError;
 
 /// The members of a new cluster.
@@ -89,22 +89,22 @@ impl InitialMembers {
                 node.incarnation
             )));
         }
-        let admitted = core.disk.admitted.admit(self.hash());
+        let admitted = core.disk.membership.admit(self.hash());
         admitted.map_err(|error| admit_status(core, &error))
     }
 
     /// Founds the cluster, unless that was done before. Returns what every member supports, or what the first
     /// release did if the members were not asked.
-    pub(crate) async fn found(&self, core: &Arc<Core>) -> Result<Support, Status> {
-        if core.initialized() {
-            return Ok(Support::FIRST_RELEASE);
+    pub(crate) async fn found_cluster(&self, core: &Arc<Core>) -> Result<ReleaseFeatures, Status> {
+        if core.is_initialized() {
+            return Ok(ReleaseFeatures::FIRST_RELEASE);
         }
         let hash = self.hash();
-        let agreed = core.disk.admitted.agree(hash);
+        let agreed = core.disk.membership.agree(hash);
         agreed.map_err(|error| admit_status(core, &error))?;
         let peers = self.0.iter();
         let peers = peers.filter(|(ordinal, _)| **ordinal != core.whoami.ordinal);
-        let mut support = Support::THIS_RELEASE;
+        let mut support = ReleaseFeatures::THIS_RELEASE;
         for (ordinal, node) in peers {
             let response = core.peers.agree(*ordinal, node, hash).await;
             let peer_support = response.map_err(|why| {
@@ -116,7 +116,7 @@ impl InitialMembers {
             support.restores_amendments &= peer_support.restores_amendments;
         }
         tracing::info!(members = self.0.len(), "founding the cluster");
-        core.disk.freeze.mark_synced();
+        core.disk.allowed_builds.mark_synced();
         let founded = core.replica.initialize(self.0.clone()).await;
         founded.map_err(|error| Status::failed_precondition(error.to_string()))?;
         Ok(support)
@@ -125,15 +125,15 @@ impl InitialMembers {
 
 /// Whether this node is new and starts with the members that have this hash.
 pub(crate) fn agree(core: &Core, members_hash: Hash) -> Result<(), Status> {
-    if core.initialized() {
+    if core.is_initialized() {
         return Err(Status::failed_precondition(
             "this node belongs to a cluster already; a node that lost its directory must be replaced",
         ));
     }
-    let agreed = core.disk.admitted.agree(members_hash);
+    let agreed = core.disk.membership.agree(members_hash);
     agreed.map_err(|error| admit_status(core, &error))?;
     // A cluster that begins now has no freeze yet.
-    core.disk.freeze.mark_synced();
+    core.disk.allowed_builds.mark_synced();
     Ok(())
 }
 

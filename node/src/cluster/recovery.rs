@@ -17,12 +17,12 @@ use tonic::Status;
 use crate::Core;
 use crate::cluster::bootstrap::InitialMembers;
 use crate::cluster::bundles;
-use crate::consensus::peer_calls::Support;
+use crate::consensus::peer_calls::ReleaseFeatures;
 use crate::identity::whoami;
 use crate::submission;
 
 /// The content of a checked request to continue a log.
-pub(crate) struct Succession {
+pub(crate) struct RecoveryPlan {
     /// The nodes of the new cluster.
     pub(crate) members: InitialMembers,
     /// The version that recovers the log.
@@ -59,7 +59,7 @@ pub(crate) fn check(
     core: &Core,
     bundle: v1::Bundle,
     members: Vec<v1::Member>,
-) -> Result<Succession, Status> {
+) -> Result<RecoveryPlan, Status> {
     let (bundle, election) = open_bundle(core, bundle)?;
     let origin = &core.whoami.origin;
     let recovery = election.versions().iter().find_map(|version| {
@@ -73,7 +73,7 @@ pub(crate) fn check(
         )));
     };
     let manifest = version.manifest().clone();
-    whoami::check_node_line(&core.whoami, &core.disk.public, &manifest)
+    whoami::check_node_line(&core.whoami, &core.disk.public_keys, &manifest)
         .map_err(|error| Status::failed_precondition(error.to_string()))?;
     let note = bundle
         .manifests
@@ -82,7 +82,7 @@ pub(crate) fn check(
         .map(|bundled| bundled.note.bytes().to_vec())
         .ok_or_else(|| Status::invalid_argument("the recovering version is not in the bundle"))?;
     let amendments = bundle.lost_amendments(&election).into_iter();
-    Ok(Succession {
+    Ok(RecoveryPlan {
         amendments: amendments.map(|it| it.entry().to_vec()).collect(),
         has_safeguards: election.latest().rules().has_safeguards(),
         members: InitialMembers::new(&manifest, members)?,
@@ -93,7 +93,7 @@ pub(crate) fn check(
     })
 }
 
-impl Succession {
+impl RecoveryPlan {
     /// Records the next recovered leaf at its index.
     pub(crate) async fn import_leaf(
         &self,
@@ -129,7 +129,7 @@ impl Succession {
             Some(manifest) => Command::manifest(time, entry, self.files_of(manifest)),
             None => Command::note(time, entry),
         };
-        let outcome = submission::record_first(core, command, RuleLevel::FIRST).await?;
+        let outcome = submission::record_at_founding(core, command, RuleLevel::FIRST).await?;
         if let Outcome::Refused { refusal, .. } = &outcome {
             return Err(conflict(&refusal.to_string()));
         }
@@ -150,7 +150,7 @@ impl Succession {
     pub(crate) async fn finish(
         &self,
         core: &Arc<Core>,
-        support: Support,
+        support: ReleaseFeatures,
     ) -> Result<Outcome, Status> {
         let mut files = self.files_of(&self.manifest);
         let mut amendments_left = self.amendments.clone();
@@ -158,11 +158,11 @@ impl Succession {
             files.append(&mut amendments_left);
         }
         let command = Command::manifest(core.command_time(), self.note.clone(), files);
-        let outcome = submission::record_first(core, command, support.level).await?;
+        let outcome = submission::record_at_founding(core, command, support.level).await?;
         if outcome.leaf().is_some() {
             for note in amendments_left {
                 let command = Command::note(core.command_time(), note);
-                submission::record_first(core, command, RuleLevel::FIRST).await?;
+                submission::record_at_founding(core, command, RuleLevel::FIRST).await?;
             }
         }
         Ok(outcome)

@@ -21,7 +21,7 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut tick = every(PERIOD);
     loop {
         tick.tick().await;
-        if core.leads() {
+        if core.is_leader() {
             follow_manifest(&core).await;
         }
     }
@@ -36,7 +36,7 @@ async fn follow_manifest(core: &Arc<Core>) {
         return;
     }
     let nodes = active.nodes().iter().map(|line| line.ordinal).collect();
-    let _guard = core.orders.execution_lock.lock().await;
+    let _guard = core.seen_orders.execution_lock.lock().await;
     let status = cluster_status(core, None);
     let Some(voters) = next_voters(&status, &nodes) else {
         return;

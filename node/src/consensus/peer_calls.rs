@@ -40,13 +40,13 @@ const DEFAULT_TIMEOUT: Duration = Duration::from_millis(800);
 
 /// What the release of a new cluster's member supports.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Support {
+pub(crate) struct ReleaseFeatures {
     pub(crate) level: RuleLevel,
     /// Whether it applies the amendments that come with a recovering manifest.
     pub(crate) restores_amendments: bool,
 }
 
-impl Support {
+impl ReleaseFeatures {
     pub(crate) const THIS_RELEASE: Self = Self {
         level: RuleLevel::NEWEST,
         restores_amendments: true,
@@ -67,14 +67,15 @@ pub(crate) enum ForwardAnswer<A> {
     /// The node does not lead; nothing was proposed.
     NotLeader,
     /// Nothing was proposed, for this reason.
-    NotOpen(String),
+    Rejected(String),
     /// There was no answer, so it is unknown whether the command was recorded.
-    Lost(String),
+    NoAnswer(String),
 }
 
 impl<A> ForwardAnswer<A> {
     fn from_decoded(answer: Result<A, impl std::fmt::Display>) -> Self {
-        let unreadable = |error| Self::Lost(format!("the leader's answer is unreadable: {error}"));
+        let unreadable =
+            |error| Self::NoAnswer(format!("the leader's answer is unreadable: {error}"));
         answer.map_or_else(unreadable, Self::Answer)
     }
 }
@@ -110,7 +111,7 @@ impl PeerCalls {
     ) -> ForwardAnswer<Outcome> {
         let command = match replica::codec::encode_raising(command.clone(), level) {
             Ok(command) => command,
-            Err(error) => return ForwardAnswer::Lost(error.to_string()),
+            Err(error) => return ForwardAnswer::NoAnswer(error.to_string()),
         };
         let deadline = replica::deadline_for(command.len(), FORWARD_TIMEOUT);
         let answer = self.call_peer(peer, deadline, |mut client| async move {
@@ -126,8 +127,8 @@ impl PeerCalls {
                 ForwardAnswer::from_decoded(Outcome::decode(&bytes))
             }
             Ok(Some(forward_response::Result::NotLeader(_))) => ForwardAnswer::NotLeader,
-            Ok(None) => ForwardAnswer::Lost("the leader's answer is empty".to_owned()),
-            Err(error) => ForwardAnswer::Lost(error),
+            Ok(None) => ForwardAnswer::NoAnswer("the leader's answer is empty".to_owned()),
+            Err(error) => ForwardAnswer::NoAnswer(error),
         }
     }
 
@@ -145,9 +146,9 @@ impl PeerCalls {
                 ForwardAnswer::from_decoded(serde_json::from_slice(&bytes))
             }
             Ok(Some(work_response::Result::NotLeader(_))) => ForwardAnswer::NotLeader,
-            Ok(Some(work_response::Result::NotOpen(what))) => ForwardAnswer::NotOpen(what),
-            Ok(None) => ForwardAnswer::Lost("the leader's answer is empty".to_owned()),
-            Err(error) => ForwardAnswer::Lost(error),
+            Ok(Some(work_response::Result::NotOpen(what))) => ForwardAnswer::Rejected(what),
+            Ok(None) => ForwardAnswer::NoAnswer("the leader's answer is empty".to_owned()),
+            Err(error) => ForwardAnswer::NoAnswer(error),
         }
     }
 
@@ -250,7 +251,7 @@ impl PeerCalls {
         peer: u64,
         node: &PeerNode,
         members_hash: Hash,
-    ) -> Result<Support, String> {
+    ) -> Result<ReleaseFeatures, String> {
         let request = AgreeRequest {
             members: members_hash.as_bytes().to_vec().into(),
         };
@@ -258,7 +259,7 @@ impl PeerCalls {
             client.agree(request).await
         });
         let response = call.await?;
-        Ok(Support {
+        Ok(ReleaseFeatures {
             level: RuleLevel::new(response.rule_level),
             restores_amendments: response.restores_amendments,
         })

@@ -17,8 +17,8 @@ const RETRY_PAUSE: Duration = Duration::from_secs(5);
 pub(crate) async fn run(core: Arc<Core>) {
     let mut tick = every(CHECK_INTERVAL);
     let mut has_failed = false;
-    while !core.draining.is_cancelled() {
-        if let Some(why) = obstacle(&core).filter(|_| core.leads()) {
+    while !core.shutdown.is_cancelled() {
+        if let Some(why) = reason_not_to_lead(&core).filter(|_| core.is_leader()) {
             let result = core.replica.transfer_leadership().await;
             match &result {
                 Ok(()) => tracing::warn!("{why}; leadership was handed over"),
@@ -36,8 +36,8 @@ pub(crate) async fn run(core: Arc<Core>) {
 }
 
 /// Why this node could not use the lead.
-pub(crate) fn obstacle(core: &Core) -> Option<&'static str> {
-    if core.admission.draining() {
+pub(crate) fn reason_not_to_lead(core: &Core) -> Option<&'static str> {
+    if core.admission.is_draining() {
         Some("this node is drained")
     } else if core.admission.is_disk_full() {
         Some("the disk is nearly full")

@@ -14,12 +14,12 @@ const NICE: i32 = -10;
 /// The runtime of consensus. A runtime must not be dropped on a thread of another runtime, so a failed start ends it in
 /// the background.
 #[derive(Debug)]
-pub(crate) struct Consensus {
+pub(crate) struct ConsensusRuntime {
     pub(crate) handle: Handle,
     runtime: Option<Runtime>,
 }
 
-impl Consensus {
+impl ConsensusRuntime {
     /// Starts the runtime. Its only worker is the first thread to start. If the system allows it, this thread gets
     /// priority over the node's other threads, because it would have to wait for them on a machine whose cores are all
     /// busy.
@@ -61,7 +61,7 @@ impl Consensus {
     }
 }
 
-impl Drop for Consensus {
+impl Drop for ConsensusRuntime {
     fn drop(&mut self) {
         if let Some(runtime) = self.runtime.take() {
             runtime.shutdown_background();

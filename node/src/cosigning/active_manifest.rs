@@ -19,14 +19,14 @@ pub(crate) struct ActiveManifest {
     pub(crate) manifest: Manifest,
     receipt_policy: Policy,
     final_policy: Option<Policy>,
-    verified: Arc<VerifiedLines>,
+    verified_lines: Arc<VerifiedLines>,
 }
 
 /// The active manifests. The newest one is cached.
 #[derive(Debug, Default)]
 pub(crate) struct ActiveManifests {
     /// The signature lines of checkpoints that this node has verified or made.
-    pub(crate) verified: Arc<VerifiedLines>,
+    pub(crate) verified_lines: Arc<VerifiedLines>,
     newest: Mutex<Option<(u64, Arc<ActiveManifest>)>>,
 }
 
@@ -49,7 +49,8 @@ impl ActiveManifests {
         let Some(manifest) = view.manifest_at(size)? else {
             return Ok(None);
         };
-        let active = Arc::new(ActiveManifest::new(manifest, Arc::clone(&self.verified)));
+        let verified_lines = Arc::clone(&self.verified_lines);
+        let active = Arc::new(ActiveManifest::new(manifest, verified_lines));
         *lock(&self.newest) = Some((version, Arc::clone(&active)));
         Ok(Some(active))
     }
@@ -64,9 +65,9 @@ impl ActiveManifests {
 }
 
 impl ActiveManifest {
-    fn new(manifest: Manifest, verified: Arc<VerifiedLines>) -> Self {
+    fn new(manifest: Manifest, verified_lines: Arc<VerifiedLines>) -> Self {
         Self {
-            verified,
+            verified_lines,
             receipt_policy: Policy::receipt_for(&manifest),
             final_policy: Policy::final_for(&manifest),
             manifest,
@@ -108,7 +109,7 @@ impl ActiveManifest {
     /// Whether the checkpoint has a valid line of this key.
     pub(crate) fn is_signed_by(&self, signed: &SignedCheckpoint, key: &VerifierKey) -> bool {
         let (checkpoint, line) = (signed.checkpoint(), signed.line_of(key));
-        line.is_some_and(|line| self.verified.signs_checkpoint(key, checkpoint, line))
+        line.is_some_and(|line| self.verified_lines.signs_checkpoint(key, checkpoint, line))
     }
 
     /// Verifies the nodes' lines now, so that later checks find them remembered.
@@ -122,7 +123,7 @@ impl ActiveManifest {
     fn satisfies(&self, policy: &Policy, signed: &SignedCheckpoint) -> bool {
         let checkpoint = signed.checkpoint();
         policy.satisfied_by(signed, |key, line| {
-            self.verified.signs_checkpoint(key, checkpoint, line)
+            self.verified_lines.signs_checkpoint(key, checkpoint, line)
         })
     }
 

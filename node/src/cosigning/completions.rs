@@ -2,7 +2,7 @@
 //! themselves.
 //!
 //! In a cluster of three, a request to cosign that contains the leader's line lets the other node complete the
-//! checkpoint with its own line ([`gossip::complete`](crate::cosigning::gossip::complete)).
+//! checkpoint with its own line ([`gossip::complete_checkpoint`](crate::cosigning::gossip::complete_checkpoint)).
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
@@ -19,7 +19,7 @@ const CALLER_WINDOW: Duration = Duration::from_secs(10);
 
 /// The leader's record of the other nodes, and a follower's request that it has not completed.
 #[derive(Debug, Default)]
-pub(crate) struct Completions(Mutex<CompletionState>);
+pub(crate) struct CompletionTracker(Mutex<CompletionState>);
 
 #[derive(Debug, Default)]
 struct CompletionState {
@@ -33,7 +33,7 @@ struct CompletionState {
     deferred: Option<(Bytes, SignatureLine)>,
 }
 
-impl Completions {
+impl CompletionTracker {
     /// Records that the other nodes are asked about this tree, with this node's line.
     pub(crate) fn record_request(&self, size: TreeSize) {
         self.state().requested_size = size;

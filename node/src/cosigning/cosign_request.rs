@@ -35,7 +35,7 @@ pub(crate) fn parse_request(request: &CosignRequest) -> Option<Asked> {
 }
 
 /// Answers a request from node `caller`. This node's own rounds also send requests.
-pub(crate) async fn answer(core: &Arc<Core>, caller: u64, tree: Asked) -> CosignAnswer {
+pub(crate) async fn handle(core: &Arc<Core>, caller: u64, tree: Asked) -> CosignAnswer {
     let result = try_sign(core, caller, tree).await;
     let refusal = result.as_ref().err().copied();
     // A refusal because this node has already signed a larger tree is no problem.
@@ -70,7 +70,7 @@ async fn try_sign(core: &Arc<Core>, caller: u64, tree: Asked) -> CosignAnswer {
 }
 
 /// The answer as a message.
-pub(crate) fn response(core: &Core, result: CosignAnswer) -> CosignResponse {
+pub(crate) fn encode_response(core: &Core, result: CosignAnswer) -> CosignResponse {
     let is_behind = result == Err(Refusal::Behind);
     let signed_size = is_behind.then(|| core.disk.cosigner.last_size().get());
     CosignResponse {
@@ -111,15 +111,15 @@ fn decide<T: Tables>(
     let Some(active) = active.filter(|active| active.manifest.origin == core.whoami.origin) else {
         return Ok(Err(Refusal::NotYet));
     };
-    if core.disk.retired.is_retired() {
+    if core.disk.retirement.is_retired() {
         return Ok(Err(Refusal::Stopped));
     }
-    if core.agreement(active.nodes().len()) == Stand::InDoubt {
+    if core.state_agreement(active.nodes().len()) == Stand::InDoubt {
         return Ok(Err(Refusal::NotYet));
     }
     let published = core.disk.checkpoints.newest();
     let state = core.replica.state();
-    if let Err(reason) = core.vetted.check(state, published.as_deref()) {
+    if let Err(reason) = core.snapshot_check.check(state, published.as_deref()) {
         let reason = format!("the snapshot this node was sent is wrong: {reason}");
         core.stop_cosigning(StopKind::SnapshotWrong, &reason);
         return Ok(Err(Refusal::Stopped));
@@ -137,7 +137,7 @@ fn decide<T: Tables>(
                 size: tree.size,
                 root: tree.root,
             };
-            let verified = &core.manifests.verified;
+            let verified = &core.manifests.verified_lines;
             verified.remember_own(cosigner.verifier(), &checkpoint, &line);
             Ok(line)
         }

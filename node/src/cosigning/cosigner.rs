@@ -213,7 +213,7 @@ impl<F: SealedFile> Cosigner<F> {
     }
 
     /// Writes the record of the last signature again, as a test of the disk. Blocks for several fsyncs.
-    pub fn write_again(&self) -> Result<(), store::Error> {
+    pub fn rewrite_record(&self) -> Result<(), store::Error> {
         let files = lock(&self.files);
         let Some(text) = lock(&self.memory).last.map(|last| last.to_text()) else {
             return Ok(());
@@ -229,7 +229,7 @@ impl<F: SealedFile> Cosigner<F> {
     pub fn stop(&self, stop: CosigningStop) -> Result<bool, store::Error> {
         let mut memory = lock(&self.memory);
         let is_weaker =
-            |current: &CosigningStop| current.kind.is_liftable() && !stop.kind.is_liftable();
+            |current: &CosigningStop| current.kind.is_resumable() && !stop.kind.is_resumable();
         let is_new = memory.stopped.as_ref().is_none_or(is_weaker);
         if !is_new {
             return Ok(false);
@@ -265,7 +265,7 @@ impl<F: SealedFile> Cosigner<F> {
     }
 
     /// For how long a signature has been waiting for the disk; zero if none waits.
-    pub fn flushing_for(&self) -> Duration {
+    pub fn flush_wait(&self) -> Duration {
         let start = lock(&self.memory).flush_start;
         start.map_or(Duration::ZERO, |start| start.elapsed())
     }
@@ -370,9 +370,9 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let cosigner = open(folder.path(), true).unwrap();
         ask(&cosigner, 9, root(TreeSize::new(9)));
-        cosigner.write_again().unwrap();
+        cosigner.rewrite_record().unwrap();
         std::fs::create_dir(folder.path().join("cosigner.state.tmp")).unwrap();
-        assert!(cosigner.write_again().is_err());
+        assert!(cosigner.rewrite_record().is_err());
     }
 
     #[test]

@@ -47,7 +47,7 @@ pub(crate) async fn run(core: Arc<Core>) {
 /// Exchanges information with all other nodes concurrently. Returns whether the states were equal, for each node.
 pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
     let mut matches = BTreeMap::new();
-    let Ok(own_gossip) = core.read_here(own_gossip) else {
+    let Ok(own_gossip) = core.read_inline(own_gossip) else {
         return matches;
     };
     let newest = own_gossip.digests.unwrap_or_default();
@@ -66,7 +66,7 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
     let mut calls = JoinSet::new();
     for (peer, _) in core.other_members() {
         let (core, mut request) = (Arc::clone(core), request.clone());
-        let disputed = state_digests::open_positions(&core, peer);
+        let disputed = state_digests::disputed_positions(&core, peer);
         request.compare_at.extend(disputed);
         calls.spawn(async move {
             match core.peers.gossip(peer, request).await {
@@ -83,10 +83,10 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
                             &peer_gossip,
                         )
                     {
-                        exclude(&core, &reason);
+                        exclude_this_node(&core, &reason);
                     }
                     let outcome =
-                        core.read_here(|core, tables| compare(core, tables, peer, peer_gossip));
+                        core.read_inline(|core, tables| compare(core, tables, peer, peer_gossip));
                     // If the state cannot be read, the read itself ends the node.
                     Some((peer, outcome.ok()?))
                 }
@@ -123,7 +123,7 @@ fn own_gossip(core: &Core, tables: &FrozenTables<'_>) -> Result<GossipResponse, 
         published: published.as_deref().map(encode).unwrap_or_default(),
         // This checkpoint may have gained its last line after larger ones were published.
         completed: completed.as_ref().map(encode).unwrap_or_default(),
-        freeze: core.disk.freeze.bytes().into(),
+        freeze: core.disk.allowed_builds.bytes().into(),
         work: true,
         excluded: is_excluded(core),
         rule_level: RuleLevel::NEWEST.get(),
@@ -132,7 +132,7 @@ fn own_gossip(core: &Core, tables: &FrozenTables<'_>) -> Result<GossipResponse, 
 }
 
 /// Compares a peer's information with this node's, and answers with this node's heads and digests.
-pub(crate) fn answer(
+pub(crate) fn handle_request(
     core: &Arc<Core>,
     from: u64,
     request: GossipRequest,
@@ -173,14 +173,17 @@ pub(crate) fn answer(
             let digests = own_gossip.digests.as_ref();
             own_gossip.digests = digests.map(state_digests::leaf_digest_only);
         }
-        own_gossip.compared = state_digests::answers(core, tables, compare_at)?;
+        own_gossip.compared = state_digests::at_positions(core, tables, compare_at)?;
         Ok(own_gossip)
     })
 }
 
 /// Whether a freeze would stop this build from starting again.
 fn is_excluded(core: &Core) -> bool {
-    core.disk.freeze.check_build(crate::build()).is_err()
+    core.disk
+        .allowed_builds
+        .check_build(crate::build())
+        .is_err()
 }
 
 /// Records a peer's build, capabilities and clock as soon as they arrive.
@@ -241,7 +244,7 @@ pub(crate) fn receive_published<T: Tables>(
 
 /// Keeps a checkpoint that this node was asked to cosign, if its own line completes it. The requesting node would
 /// publish the same checkpoint a moment later.
-pub(crate) async fn complete(
+pub(crate) async fn complete_checkpoint(
     core: Arc<Core>,
     request: Bytes,
     own_line: oneshot::Receiver<SignatureLine>,
@@ -270,7 +273,7 @@ fn complete_deferred(core: &Core) {
 
 fn store_completed(core: &Core, signed: SignedCheckpoint) {
     // If the state cannot be read, the read itself ends the node.
-    drop(core.read_here(|core, tables| receive_checkpoint(core, &View::new(tables), signed)));
+    drop(core.read_inline(|core, tables| receive_checkpoint(core, &View::new(tables), signed)));
 }
 
 /// Keeps a checkpoint if enough nodes have signed it. Returns false if too few have.
@@ -292,7 +295,7 @@ fn receive_checkpoint<T: Tables>(
     }
     let last_signed = core.disk.cosigner.last_size();
     if last_signed < size && active.is_signed_by(&signed, core.disk.cosigner.verifier()) {
-        exclude(
+        exclude_this_node(
             core,
             &stale_directory::lost_signature_reason(size, last_signed),
         );
@@ -309,9 +312,9 @@ fn receive_checkpoint<T: Tables>(
 }
 
 /// Ends this node for good, because its directory is an old copy.
-fn exclude(core: &Core, reason: &str) {
+fn exclude_this_node(core: &Core, reason: &str) {
     core.stop_cosigning(StopKind::MemoryLost, reason);
-    core.fatal.set(core.disk.admitted.exclude(reason));
+    core.fatal.set(core.disk.membership.exclude(reason));
 }
 
 /// Publishes a checkpoint that satisfies the receipt policy. Returns whether it was new.
@@ -321,7 +324,7 @@ pub(crate) fn publish(
     signed: SignedCheckpoint,
 ) -> bool {
     let result =
-        core.read_here(|core, tables| store_checkpoint(core, &View::new(tables), active, signed));
+        core.read_inline(|core, tables| store_checkpoint(core, &View::new(tables), active, signed));
     result.unwrap_or(false)
 }
 
@@ -336,7 +339,7 @@ fn store_checkpoint<T: Tables>(
     let checkpoints = &core.disk.checkpoints;
     match checkpoints.insert(signed.clone(), |merged| active.grade(merged)) {
         Ok(InsertResult::Added) => {
-            core.observed().published = Some(core.uptime());
+            core.observed().last_checkpoint_at = Some(core.uptime());
             Ok(true)
         }
         Ok(InsertResult::Known) => Ok(false),
@@ -422,7 +425,7 @@ fn handle_comparison<T: Tables>(
     let Some(active) = core.manifests.current(view)? else {
         return Ok(());
     };
-    if core.agreement(active.nodes().len()) == Stand::Outvoted {
+    if core.state_agreement(active.nodes().len()) == Stand::Outvoted {
         // If a signed head also contradicts this node, the state differs because the tree does.
         if core.gossip().is_disputed() {
             let reason = "a majority of the nodes holds another tree than this one";

@@ -21,7 +21,7 @@ use crate::process::blocking;
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
 /// The pause between two checkpoints for a node that has no callers, or that could complete the newest one itself
-/// ([`gossip::complete`](crate::cosigning::gossip::complete)).
+/// ([`gossip::complete_checkpoint`](crate::cosigning::gossip::complete_checkpoint)).
 const IDLE_PAUSE: Duration = Duration::from_millis(200);
 
 /// How long a node that was asked to cosign gets to complete the checkpoint itself, before it is sent the leader's.

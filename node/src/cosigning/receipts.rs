@@ -41,7 +41,7 @@ pub(crate) async fn locate(core: &Arc<Core>, hash: LeafHash) -> Result<LeafLocat
     if let Some(index) = read().await? {
         return Ok(LeafLocation::At(index));
     }
-    let is_complete = core.gives_receipts() && !core.refill.is_closed();
+    let is_complete = core.gives_receipts() && !core.recovery_gate.is_closed();
     if !is_complete || barrier::wait(core).await.is_err() {
         return Ok(LeafLocation::NotHere);
     }
@@ -88,7 +88,7 @@ pub(crate) fn build<T: Tables>(
     if view.tree_size()? < size {
         return Ok(ReceiptLookup::Pending);
     }
-    let proof = in_tree(view.inclusion(leaf, size))?;
+    let proof = optional_proof(view.inclusion(leaf, size))?;
     // The proof exists: the leaf is below the checkpoint's size, and the checkpoint is not larger than the tree.
     Ok(proof.map_or(ReceiptLookup::Pending, |proof| {
         ReceiptLookup::Receipt(UnverifiedReceipt::file(&entry, leaf, &proof, &checkpoint).into())
@@ -96,7 +96,7 @@ pub(crate) fn build<T: Tables>(
 }
 
 /// A proof, or `None` if this tree does not have the requested sizes. A fault is returned as a fault.
-pub(crate) fn in_tree<P>(proof: Result<P, ProveError<Fault>>) -> Result<Option<P>, Fault> {
+pub(crate) fn optional_proof<P>(proof: Result<P, ProveError<Fault>>) -> Result<Option<P>, Fault> {
     match proof {
         Ok(proof) => Ok(Some(proof)),
         Err(ProveError::Nodes(fault)) => Err(fault),
@@ -114,5 +114,5 @@ pub(crate) fn consistency<T: Tables>(
     if from == TreeSize::ZERO {
         return Ok(Some(ConsistencyProof { hashes: Vec::new() }));
     }
-    in_tree(view.consistency(from, to))
+    optional_proof(view.consistency(from, to))
 }

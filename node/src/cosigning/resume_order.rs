@@ -24,28 +24,30 @@ const COMPARE_TIMEOUT: Duration = Duration::from_secs(8);
 const RETRY_PAUSE: Duration = Duration::from_millis(250);
 
 /// Resumes cosigning on this node if its state equals that of a majority.
-pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), OrderError> {
+pub(crate) async fn execute(core: &Arc<Core>) -> Result<(), OrderError> {
     let Some(stop) = core.disk.cosigner.stopped() else {
-        let what = "this node has not stopped cosigning";
-        return Err(OrderRefusal::new("cosigns", what, "check `tally cluster cosigning`").into());
+        let message = "this node has not stopped cosigning";
+        return Err(
+            OrderRefusal::new("cosigns", message, "check `tally cluster cosigning`").into(),
+        );
     };
-    if !stop.kind.is_liftable() {
+    if !stop.kind.is_resumable() {
         let reason = &stop.reason;
-        let what = format!("it stopped for another reason than a differing state: {reason}");
-        return Err(OrderRefusal::new("not_lifted", what, stop.kind.advice()).into());
+        let message = format!("it stopped for another reason than a differing state: {reason}");
+        return Err(OrderRefusal::new("not_lifted", message, stop.kind.advice()).into());
     }
     compare_again(core).await?;
     match blocking::in_place(|| core.disk.cosigner.resume(&stop)) {
         Ok(true) => {}
         Ok(false) => {
-            let what = "the reason has changed meanwhile";
+            let message = "the reason has changed meanwhile";
             let advice = "check `tally cluster cosigning`";
-            return Err(OrderRefusal::new("overtaken", what, advice).into());
+            return Err(OrderRefusal::new("overtaken", message, advice).into());
         }
         Err(error) => {
             core.fail_on_disk_error(&error);
-            let what = "that it cosigns again could not be saved on this node's disk";
-            return Err(Status::internal(what).into());
+            let message = "that it cosigns again could not be saved on this node's disk";
+            return Err(Status::internal(message).into());
         }
     }
     core.metrics.cosigning_stopped.set(0);
@@ -68,24 +70,24 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
         let compared = by_peer.len();
         let is_same = |matches: &&DigestMatches| matches.values().all(|is_equal| *is_equal);
         let equal_count = by_peer.values().filter(is_same).count();
-        match core.agreement(nodes.len()) {
+        match core.state_agreement(nodes.len()) {
             // This node itself completes the majority.
             Stand::Sound if equal_count >= nodes.len() / 2 => return Ok(()),
             Stand::Outvoted => {
-                let what = "its state still differs from that of a majority of the nodes";
+                let message = "its state still differs from that of a majority of the nodes";
                 let advice = "replace the node (`tally cluster replace`)";
-                return Err(OrderRefusal::new("still_differs", what, advice).into());
+                return Err(OrderRefusal::new("still_differs", message, advice).into());
             }
             Stand::Sound | Stand::InDoubt => {}
         }
         if Instant::now() >= deadline {
             let peer_count = nodes.len().saturating_sub(1);
-            let what = format!(
+            let message = format!(
                 "its state could be compared with {compared} of the {peer_count} other nodes, and {equal_count} of them have the same"
             );
             let advice =
                 "start the other nodes, upgrade them to this release, and give the order again";
-            return Err(OrderRefusal::new("not_compared", what, advice).into());
+            return Err(OrderRefusal::new("not_compared", message, advice).into());
         }
         sleep(RETRY_PAUSE).await;
     }

@@ -105,7 +105,7 @@ pub(crate) async fn run(core: Arc<Core>) {
 }
 
 const fn max_open_rounds(core: &Core) -> usize {
-    match core.distance {
+    match core.latency_factor {
         1 => 1,
         _ => OVERLAPPING_ROUNDS,
     }
@@ -237,7 +237,7 @@ impl Round {
 
     /// Asks every node of the manifest, including this one, about the tree of `size`.
     async fn start(core: &Arc<Core>, size: TreeSize) -> Option<Self> {
-        let found = core.read_here(|core, tables| {
+        let found = core.read_inline(|core, tables| {
             let view = View::new(tables);
             Ok((core.manifests.at(&view, size)?, view.root_at(size)?))
         });
@@ -246,7 +246,7 @@ impl Round {
         let (Some(active), Some(root)) = found.ok()? else {
             return None;
         };
-        if active.manifest.origin != core.whoami.origin || core.disk.retired.is_retired() {
+        if active.manifest.origin != core.whoami.origin || core.disk.retirement.is_retired() {
             return None;
         }
         let checkpoint = Checkpoint {
@@ -258,7 +258,7 @@ impl Round {
         // manifest that gives each node its own key, this is the leader's. Lines from all nodes would help only while
         // the node with the pinned key lives, and would lengthen every receipt by 130 bytes for each node.
         let log_line = core.disk.log_key.sign(&checkpoint.text());
-        let verified = &core.manifests.verified;
+        let verified = &core.manifests.verified_lines;
         verified.remember_own(core.disk.log_key.verifier(), &checkpoint, &log_line);
         let mut round = Self {
             start_time: Instant::now(),
@@ -269,7 +269,7 @@ impl Round {
         };
         let published = core.disk.checkpoints.newest_size();
         let new_leaves = size.get().saturating_sub(published.get());
-        let max_wait = if new_leaves <= MAX_PARALLEL_LEAVES && core.distance == 1 {
+        let max_wait = if new_leaves <= MAX_PARALLEL_LEAVES && core.latency_factor == 1 {
             Duration::ZERO
         } else {
             OWN_LINE_TIMEOUT
@@ -289,7 +289,7 @@ impl Round {
             let (task_core, ordinal) = (Arc::clone(core), own.ordinal);
             let mut own_task =
                 tokio::spawn(
-                    async move { cosign_request::answer(&task_core, ordinal, tree).await },
+                    async move { cosign_request::handle(&task_core, ordinal, tree).await },
                 );
             let (name, key) = (own.id.to_string(), own.cosigner.clone());
             // A timeout of zero would still wait for the timer's next millisecond.
@@ -343,7 +343,7 @@ impl Round {
         let (name, key, answer) = reply;
         let result = match &answer {
             Ok(Ok(line)) => {
-                let verified = &core.manifests.verified;
+                let verified = &core.manifests.verified_lines;
                 if verified.signs_checkpoint(&key, self.signed.checkpoint(), line) {
                     CosignResult::Signed
                 } else {

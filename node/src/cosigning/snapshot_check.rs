@@ -17,9 +17,9 @@ use crate::process::lock;
 
 /// The database that was checked last.
 #[derive(Debug)]
-pub(crate) struct VettedDatabase(Mutex<Weak<StateDb>>);
+pub(crate) struct SnapshotCheck(Mutex<Weak<StateDb>>);
 
-impl VettedDatabase {
+impl SnapshotCheck {
     /// Marks the current state as checked.
     pub(crate) fn new(state: &RocksState) -> Self {
         Self(Mutex::new(Arc::downgrade(&state.database())))
@@ -119,7 +119,7 @@ mod tests {
         let fixture = Fixture::small();
         let (here, there) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
         let receiver = open(here.path());
-        let vetted = VettedDatabase::new(&receiver);
+        let vetted = SnapshotCheck::new(&receiver);
         send(&sender(there.path(), &fixture, more), &receiver);
         assert!(!receiver.database().is_vetted());
         let verdict = vetted.check(&receiver, published(&fixture).as_ref());

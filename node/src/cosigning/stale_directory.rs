@@ -28,7 +28,7 @@ struct PeerRecord {
     /// The largest tree head with its cosignature.
     signed: Option<SignedCheckpoint>,
     /// The last committed entry that it has acknowledged. No leader removes such an entry.
-    stored: u64,
+    stored_index: u64,
 }
 
 impl PeerRecords {
@@ -57,17 +57,18 @@ impl PeerRecords {
     pub(crate) fn record_stored(&self, status: &ReplicaStatus) {
         let mut records = lock(&self.0);
         for (peer, matched) in &status.matched {
-            let stored = &mut records.entry(*peer).or_default().stored;
-            *stored = status.committed.min(*matched).unwrap_or(0).max(*stored);
+            let record = records.entry(*peer).or_default();
+            let acknowledged = status.committed.min(*matched).unwrap_or(0);
+            record.stored_index = record.stored_index.max(acknowledged);
         }
     }
 
     /// Adds the record of `peer` to the answer for it.
     pub(crate) fn fill_response(&self, peer: u64, answer: &mut GossipResponse) {
-        if let Some(PeerRecord { signed, stored }) = lock(&self.0).get(&peer) {
-            let signed = signed.as_ref().map(SignedCheckpoint::to_bytes);
+        if let Some(record) = lock(&self.0).get(&peer) {
+            let signed = record.signed.as_ref().map(SignedCheckpoint::to_bytes);
             answer.caller_signed = signed.unwrap_or_default().into();
-            answer.caller_stored = *stored;
+            answer.caller_stored = record.stored_index;
         }
     }
 }

@@ -29,7 +29,7 @@ pub(crate) fn newest(core: &Core, tables: &FrozenTables<'_>) -> Result<Digests, 
 }
 
 /// The digests at the positions in another node's request, as far as this node has them.
-pub(crate) fn answers(
+pub(crate) fn at_positions(
     core: &Core,
     tables: &FrozenTables<'_>,
     positions: Vec<StatePosition>,
@@ -59,7 +59,7 @@ pub(crate) fn leaf_digest_only(digests: &Digests) -> Digests {
 }
 
 /// The positions at which the state differed from `peer`'s and must be compared again.
-pub(crate) fn open_positions(core: &Core, peer: u64) -> impl Iterator<Item = StatePosition> {
+pub(crate) fn disputed_positions(core: &Core, peer: u64) -> impl Iterator<Item = StatePosition> {
     let open = core.gossip().open_places(peer).into_iter();
     open.map(|position| match position {
         Place::Leaves(size) => StatePosition {

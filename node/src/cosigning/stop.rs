@@ -70,7 +70,7 @@ impl CosigningStop {
 
 impl StopKind {
     /// Whether an order can lift the stop after the states were compared again.
-    pub const fn is_liftable(self) -> bool {
+    pub const fn is_resumable(self) -> bool {
         matches!(self, Self::OtherState)
     }
 

@@ -152,7 +152,7 @@ fn handle_verdict(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint,
         // keys do not count. In both cases this node stops signing.
         let reason = "a majority has cosigned another root than this node computes";
         core.stop_cosigning(StopKind::OtherTree, reason);
-    } else if core.agreement(active.nodes().len()) == Stand::Outvoted {
+    } else if core.state_agreement(active.nodes().len()) == Stand::Outvoted {
         let reason = "a majority of the nodes holds another tree than this one";
         core.stop_cosigning(StopKind::OtherTree, reason);
     }

@@ -45,16 +45,16 @@ pub(crate) struct WitnessClient {
     /// The size that the witness reported last. The next proof starts there.
     old_size: TreeSize,
     /// The largest size for which this node has verified the witness's signature.
-    signed: TreeSize,
+    signed_size: TreeSize,
     /// Published leaves that wait for its signature.
     backlog: Backlog,
     /// Whether the last answers suggest that the witness has signed another history.
-    conflict: bool,
+    has_conflict: bool,
 }
 
 /// Why a witness did not sign.
 #[derive(Debug, thiserror::Error)]
-enum Failure {
+enum WitnessError {
     #[error("the request failed: {0}")]
     Unreachable(#[from] reqwest::Error),
     #[error("answered {0}")]
@@ -62,7 +62,7 @@ enum Failure {
     #[error("its answer has no line that verifies with the key in the manifest")]
     NoLine,
     #[error("the active manifest names no witness of this id")]
-    NotNamed,
+    NotInManifest,
     #[error("the tree cannot be read")]
     Read(#[from] ReadError),
     #[error(
@@ -73,7 +73,7 @@ enum Failure {
     #[error("it reports {old_size} leaves, but only {published} are published")]
     Ahead { old_size: u64, published: TreeSize },
     #[error("it repeatedly reports another size")]
-    BehindAgain,
+    SizeMismatchAgain,
     #[error(
         "it says that it saw {old_size} leaves, but has signed {signed}: its memory is an older copy"
     )]
@@ -90,9 +90,9 @@ enum RequestResult {
     /// The witness signed, and the line is kept.
     Signed,
     /// The witness saw another size than expected. The next request uses that size.
-    Behind,
+    SizeMismatch,
     /// There was nothing to request.
-    Nothing,
+    AlreadySigned,
 }
 
 impl WitnessClient {
@@ -115,9 +115,9 @@ impl WitnessClient {
             url: format!("{}/add-checkpoint", witness.url.as_str()),
             client: client.build().map_err(|error| ca_error(&error))?,
             old_size: TreeSize::ZERO,
-            signed: TreeSize::ZERO,
+            signed_size: TreeSize::ZERO,
             backlog: Backlog::default(),
-            conflict: false,
+            has_conflict: false,
         })
     }
 
@@ -131,24 +131,26 @@ impl WitnessClient {
             let checkpoint = newest.borrow_and_update().clone();
             status.mark_unchanged();
             let wait = match checkpoint {
-                Some(newest) if core.leads() => {
+                Some(newest) if core.is_leader() => {
                     let next = self.next_checkpoint(&core, newest);
                     match self.request_signature(&core, &next).await {
                         Ok(RequestResult::Signed) => {
-                            (pause, was_behind, self.conflict) = (MIN_RETRY_PAUSE, false, false);
+                            (pause, was_behind, self.has_conflict) =
+                                (MIN_RETRY_PAUSE, false, false);
                             Some(SUCCESS_PAUSE)
                         }
-                        Ok(RequestResult::Nothing) => {
-                            self.conflict = false;
+                        Ok(RequestResult::AlreadySigned) => {
+                            self.has_conflict = false;
                             None
                         }
                         // The first such answer tells the witness's size. If it comes again, the request has failed.
-                        Ok(RequestResult::Behind) if !was_behind => {
+                        Ok(RequestResult::SizeMismatch) if !was_behind => {
                             was_behind = true;
                             Some(SUCCESS_PAUSE)
                         }
                         result => {
-                            self.log_failure(&result.err().unwrap_or(Failure::BehindAgain));
+                            let error = result.err().unwrap_or(WitnessError::SizeMismatchAgain);
+                            self.log_failure(&error);
                             let delay = pause;
                             pause = pause.saturating_mul(2).min(MAX_RETRY_PAUSE);
                             Some(delay)
@@ -176,10 +178,10 @@ impl WitnessClient {
 
     /// Logs why a request failed. A possible split view stays reported until the witness signs: if the witness is
     /// unreachable afterwards, the contradiction remains.
-    fn log_failure(&mut self, error: &Failure) {
-        let contradicts = matches!(error, Failure::OtherHistory(_));
-        if contradicts && !self.conflict {
-            self.conflict = true;
+    fn log_failure(&mut self, error: &WitnessError) {
+        let contradicts = matches!(error, WitnessError::OtherHistory(_));
+        if contradicts && !self.has_conflict {
+            self.has_conflict = true;
             tracing::error!(witness = self.id, trouble = %error, "an outside witness contradicts this log");
         } else {
             tracing::warn!(witness = self.id, trouble = %error, "an outside witness has not signed");
@@ -190,11 +192,11 @@ impl WitnessClient {
     /// on a node that does not lead.
     fn update_metrics(&mut self, core: &Core) {
         let published = core.disk.checkpoints.newest_size().get();
-        let signed = self.signed.get();
-        let since = if core.leads() {
+        let signed = self.signed_size.get();
+        let since = if core.is_leader() {
             self.backlog.update(published, signed, core.uptime())
         } else {
-            (self.backlog, self.conflict) = (Backlog::default(), false);
+            (self.backlog, self.has_conflict) = (Backlog::default(), false);
             None
         };
         let lag = since.map_or(0, |_| published.saturating_sub(signed));
@@ -202,7 +204,7 @@ impl WitnessClient {
         let witness = proto::v1::node_activity::Witness {
             name: self.id.clone(),
             waiting_seconds: waited.unwrap_or_default().as_secs(),
-            conflict: self.conflict,
+            conflict: self.has_conflict,
         };
         core.observed().witnesses.insert(self.id.clone(), witness);
         let to_gauge = |value| i64::try_from(value).unwrap_or(i64::MAX);
@@ -210,7 +212,7 @@ impl WitnessClient {
         metrics.witness_lag.set(&self.id, to_gauge(lag));
         let since = core.timestamp(since);
         metrics.witness_pending_since.set(&self.id, to_gauge(since));
-        let conflict = i64::from(self.conflict);
+        let conflict = i64::from(self.has_conflict);
         metrics.witness_conflict.set(&self.id, conflict);
     }
 
@@ -219,7 +221,8 @@ impl WitnessClient {
     fn next_checkpoint(&self, core: &Core, newest: Arc<SignedCheckpoint>) -> Arc<SignedCheckpoint> {
         // The witness may have signed a larger tree for the previous leader, and signs no smaller one.
         let floor = TreeSize::new(self.old_size.get().saturating_sub(1));
-        match core.disk.checkpoints.strong_above(self.signed.max(floor)) {
+        let floor = floor.max(self.signed_size);
+        match core.disk.checkpoints.strong_above(floor) {
             Ok(Some(strong)) => Arc::new(strong),
             Ok(None) => newest,
             Err(error) => {
@@ -233,19 +236,21 @@ impl WitnessClient {
         &mut self,
         core: &Arc<Core>,
         signed: &SignedCheckpoint,
-    ) -> Result<RequestResult, Failure> {
+    ) -> Result<RequestResult, WitnessError> {
         let size = signed.checkpoint().size;
-        let active = core.active_manifest(size).await?.ok_or(Failure::NotNamed)?;
-        let key = active.witness(&self.id).ok_or(Failure::NotNamed)?;
+        let active = core.active_manifest(size).await?;
+        let active = active.ok_or(WitnessError::NotInManifest)?;
+        let key = active.witness(&self.id);
+        let key = key.ok_or(WitnessError::NotInManifest)?;
         if signed.line_of(key).is_some() {
-            self.signed = self.signed.max(size);
+            self.signed_size = self.signed_size.max(size);
             self.old_size = self.old_size.max(size);
-            return Ok(RequestResult::Nothing);
+            return Ok(RequestResult::AlreadySigned);
         }
         let Some(request) = self.build_request(core, signed).await? else {
             let old_size = std::mem::replace(&mut self.old_size, TreeSize::ZERO).get();
             let published = size;
-            return Err(Failure::Ahead {
+            return Err(WitnessError::Ahead {
                 old_size,
                 published,
             });
@@ -253,28 +258,28 @@ impl WitnessClient {
         let (status, body) = self.post(&request).await?;
         match status {
             StatusCode::OK => {
-                let line = parse_line(key, signed, &body).ok_or(Failure::NoLine)?;
+                let line = parse_line(key, signed, &body).ok_or(WitnessError::NoLine)?;
                 let extended = signed.clone().with_line(line);
-                (self.old_size, self.signed) = (size, size);
+                (self.old_size, self.signed_size) = (size, size);
                 gossip::publish(core, &active, extended);
                 Ok(RequestResult::Signed)
             }
             declined => {
                 self.old_size = conflict_size(declined, &body, request.old)?;
                 self.detect_rollback(core, key).await?;
-                Ok(RequestResult::Behind)
+                Ok(RequestResult::SizeMismatch)
             }
         }
     }
 
-    async fn post(&self, request: &AddCheckpoint) -> Result<(StatusCode, Vec<u8>), Failure> {
+    async fn post(&self, request: &AddCheckpoint) -> Result<(StatusCode, Vec<u8>), WitnessError> {
         let builder = self.client.post(&self.url).body(request.to_bytes());
         let mut response = builder.send().await?;
         let status = response.status();
         let mut body = Vec::new();
         while let Some(chunk) = response.chunk().await? {
             if body.len().saturating_add(chunk.len()) > MAX_RESPONSE_BYTES {
-                return Err(Failure::TooLong);
+                return Err(WitnessError::TooLong);
             }
             body.extend_from_slice(&chunk);
         }
@@ -285,9 +290,14 @@ impl WitnessClient {
     /// restored from a backup could sign another history, and stops when it sees this signature. The tree that it
     /// signed last may lack a node's line and never become final. After a change of leader, this node knows only the
     /// final ones.
-    async fn detect_rollback(&self, core: &Arc<Core>, key: &VerifierKey) -> Result<(), Failure> {
+    async fn detect_rollback(
+        &self,
+        core: &Arc<Core>,
+        key: &VerifierKey,
+    ) -> Result<(), WitnessError> {
         let checkpoints = &core.disk.checkpoints;
-        let heads = [checkpoints.at_size(self.signed), checkpoints.newest_final()];
+        let last_signed = checkpoints.at_size(self.signed_size);
+        let heads = [last_signed, checkpoints.newest_final()];
         let heads = heads.into_iter().filter_map(Result::ok).flatten();
         let signed_head = heads
             .filter(|head| head.line_of(key).is_some())
@@ -299,7 +309,7 @@ impl WitnessClient {
         if let Some(request) = self.build_request(core, &signed_head).await? {
             self.post(&request).await?;
         }
-        Err(Failure::RolledBack {
+        Err(WitnessError::RolledBack {
             old_size: self.old_size,
             signed: signed_head.checkpoint().size,
         })
@@ -331,17 +341,17 @@ impl WitnessClient {
 }
 
 /// The size that a witness saw last, if it refused a tree that continues one of size `old` for that reason.
-fn conflict_size(status: StatusCode, body: &[u8], old: TreeSize) -> Result<TreeSize, Failure> {
+fn conflict_size(status: StatusCode, body: &[u8], old: TreeSize) -> Result<TreeSize, WitnessError> {
     match status {
         StatusCode::CONFLICT => {
             let old_size = std::str::from_utf8(body).ok().map(str::trim);
             let old_size = old_size.and_then(note::parse_decimal).map(TreeSize::new);
             // The size from the request itself is no valid reason.
             let old_size = old_size.filter(|old_size| *old_size != old || old == TreeSize::ZERO);
-            old_size.ok_or(Failure::OtherHistory(status))
+            old_size.ok_or(WitnessError::OtherHistory(status))
         }
-        StatusCode::UNPROCESSABLE_ENTITY => Err(Failure::OtherHistory(status)),
-        other => Err(Failure::Declined(other)),
+        StatusCode::UNPROCESSABLE_ENTITY => Err(WitnessError::OtherHistory(status)),
+        other => Err(WitnessError::Declined(other)),
     }
 }
 
@@ -373,11 +383,14 @@ mod tests {
         ] {
             let answer = parse_answer(status, body);
             assert!(
-                matches!(answer, Err(Failure::OtherHistory(_))),
+                matches!(answer, Err(WitnessError::OtherHistory(_))),
                 "{status} `{body}`: {answer:?}"
             );
         }
         let unknown = parse_answer(StatusCode::NOT_FOUND, "");
-        assert!(matches!(unknown, Err(Failure::Declined(_))), "{unknown:?}");
+        assert!(
+            matches!(unknown, Err(WitnessError::Declined(_))),
+            "{unknown:?}"
+        );
     }
 }

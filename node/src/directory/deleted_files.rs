@@ -30,7 +30,7 @@ pub(crate) async fn watch(core: Arc<Core>) {
 }
 
 fn missing_file(disk: &Disk) -> Option<String> {
-    let admitted = disk.admitted.is_admitted().then_some("admitted");
+    let admitted = disk.membership.is_admitted().then_some("admitted");
     let mut names = ["identity", "cosigner.state"].into_iter().chain(admitted);
     let is_missing =
         |name: &&str| matches!(disk.directory.root().join(name).try_exists(), Ok(false));

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use replica::rocks::RocksState;
 use store::{DataDir, HashedFiles, Incarnation, LogDb};
 
-use super::membership::AdmissionState;
+use super::membership::DirectoryMembership;
 use super::retirement::RetirementMark;
 use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
 use crate::identity::whoami::PublicKeys;
-use crate::orders::allowed_builds::StoredFreeze;
+use crate::orders::allowed_builds::AllowedBuilds;
 use crate::process::fatal_error::FatalError;
 
 /// The files and databases of a node.
@@ -18,15 +18,15 @@ use crate::process::fatal_error::FatalError;
 pub(crate) struct Disk {
     pub(crate) directory: DataDir,
     /// Whether the directory takes part in the cluster.
-    pub(crate) admitted: Arc<AdmissionState>,
+    pub(crate) membership: Arc<DirectoryMembership>,
     /// Whether the log was replaced by a recovery.
-    pub(crate) retired: RetirementMark,
+    pub(crate) retirement: RetirementMark,
     /// The freeze that limits which builds may take part.
-    pub(crate) freeze: StoredFreeze,
+    pub(crate) allowed_builds: AllowedBuilds,
     pub(crate) log: Arc<LogDb>,
     pub(crate) state: Arc<RocksState>,
     /// The public halves of this node's keys.
-    pub(crate) public: PublicKeys,
+    pub(crate) public_keys: PublicKeys,
     pub(crate) cosigner: Cosigner,
     pub(crate) checkpoints: Checkpoints,
     /// Photographs of sheets.

@@ -39,7 +39,7 @@ const EXCLUDED: &str = "shut out of its cluster\n";
 
 /// Whether and how the directory takes part in its cluster.
 #[derive(Debug)]
-pub(crate) struct AdmissionState {
+pub(crate) struct DirectoryMembership {
     /// Locked during a change. The thread of consensus reads only `membership`.
     file: Mutex<DurableFile>,
     membership: Mutex<Membership>,
@@ -67,7 +67,7 @@ pub(crate) enum AdmitError {
     Disk(#[from] store::Error),
 }
 
-impl AdmissionState {
+impl DirectoryMembership {
     /// Reads the decision for this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, StartError> {
         let text = file.read_sealed()?;
@@ -208,7 +208,7 @@ fn exclusion_error(reason: &str) -> StartError {
 
 /// Checks calls from peers: first whether this node takes part, then the caller's name.
 pub(crate) fn peer_check(
-    admitted: Arc<AdmissionState>,
+    admitted: Arc<DirectoryMembership>,
     check_name: CertificateCheck,
 ) -> CertificateCheck {
     Arc::new(move |extensions, from| {
@@ -228,7 +228,7 @@ mod tests {
     #[test]
     fn a_directory_is_let_in_once_and_shut_out_for_good() {
         let folder = tempfile::tempdir().unwrap();
-        let open = || AdmissionState::open(DurableFile::new(folder.path().join("admitted")));
+        let open = || DirectoryMembership::open(DurableFile::new(folder.path().join("admitted")));
         let admitted = open().unwrap();
         assert!(!admitted.is_admitted());
         admitted.join().unwrap();
@@ -245,7 +245,7 @@ mod tests {
     fn a_directory_agrees_to_one_set_of_members_in_its_life() {
         let folder = tempfile::tempdir().unwrap();
         let open =
-            || AdmissionState::open(DurableFile::new(folder.path().join("admitted"))).unwrap();
+            || DirectoryMembership::open(DurableFile::new(folder.path().join("admitted"))).unwrap();
         let members = |n| merkle::sha256(&[n]);
         let admitted = open();
         admitted.agree(members(1)).unwrap_err();
@@ -265,9 +265,9 @@ mod tests {
     fn one_that_joined_begins_no_cluster() {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("admitted"));
-        let admitted = AdmissionState::open(file.clone()).unwrap();
+        let admitted = DirectoryMembership::open(file.clone()).unwrap();
         admitted.join().unwrap();
-        for admitted in [admitted, AdmissionState::open(file).unwrap()] {
+        for admitted in [admitted, DirectoryMembership::open(file).unwrap()] {
             admitted.admit(merkle::sha256(b"members")).unwrap_err();
             admitted.agree(merkle::sha256(b"members")).unwrap_err();
         }
@@ -278,7 +278,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("admitted"));
         file.replace_sealed(FOUNDER).unwrap();
-        let refused = AdmissionState::open(file).unwrap_err();
+        let refused = DirectoryMembership::open(file).unwrap_err();
         assert_eq!(refused.exit_code(), 78);
         assert!(
             refused

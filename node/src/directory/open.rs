@@ -24,17 +24,17 @@ use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
 use crate::cosigning::stale_directory;
 use crate::directory::disk::Disk;
-use crate::directory::membership::AdmissionState;
+use crate::directory::membership::DirectoryMembership;
 use crate::directory::retirement::RetirementMark;
 use crate::identity::keys::NodeKeys;
 use crate::identity::whoami::{self, PublicKeys, Whoami};
 use crate::orders::administrators;
-use crate::orders::allowed_builds::{SignedFreeze, StoredFreeze};
+use crate::orders::allowed_builds::{AllowedBuilds, SignedBuildFreeze};
 use crate::process::fatal_error::FatalError;
 use crate::process::start_error::StartError;
 
 /// Opens the data directory, and refuses one of another node. A new directory gets the name `incarnation`.
-pub(crate) fn open(
+pub(crate) fn open_disk(
     config: &Config,
     whoami: &Whoami,
     keys: NodeKeys,
@@ -54,7 +54,7 @@ pub(crate) fn open(
             advice: "install the release that the other nodes run",
         });
     }
-    let public = PublicKeys {
+    let public_keys = PublicKeys {
         log: keys.log.verifier().clone(),
         cosigner: keys.cosigner.verifier().clone(),
     };
@@ -66,15 +66,16 @@ pub(crate) fn open(
         Some(identity) => identity,
         None => write_identity(&directory, whoami, genesis, incarnation)?,
     };
-    let admitted = Arc::new(AdmissionState::open(directory.file("admitted"))?);
-    let retired = RetirementMark::open(directory.file("retired"))?;
-    let freeze = StoredFreeze::open(directory.file("freeze"))?;
+    let membership = Arc::new(DirectoryMembership::open(directory.file("admitted"))?);
+    let retirement = RetirementMark::open(directory.file("retired"))?;
+    let allowed_builds = AllowedBuilds::open(directory.file("freeze"))?;
     let fatal = Arc::new(FatalError::default());
     let monitor = Arc::new(LogMonitor {
         metrics: Arc::clone(metrics),
         fatal: Arc::clone(&fatal),
     });
-    let (state, log) = open_databases(config, whoami, &public, &directory, &identity, monitor)?;
+    let (state, log) =
+        open_databases(config, whoami, &public_keys, &directory, &identity, monitor)?;
     let file = directory.root().join("checkpoints.log");
     let checkpoints = Checkpoints::open(&file).map_err(|source| StartError::File {
         action: "open the published checkpoints",
@@ -85,12 +86,12 @@ pub(crate) fn open(
     Ok(Disk {
         images,
         directory,
-        admitted,
-        retired,
-        freeze,
+        membership,
+        retirement,
+        allowed_builds,
         log: Arc::new(log),
         state: Arc::new(state),
-        public,
+        public_keys,
         cosigner,
         checkpoints,
         log_key: keys.log,
@@ -105,7 +106,7 @@ pub(crate) fn open(
 fn open_databases(
     config: &Config,
     whoami: &Whoami,
-    public: &PublicKeys,
+    public_keys: &PublicKeys,
     directory: &DataDir,
     identity: &Identity,
     monitor: Arc<LogMonitor>,
@@ -118,7 +119,7 @@ fn open_databases(
                 what: "an earlier release ran here and has skipped headquarters' work",
             }));
         }
-        check_state(config, whoami, public, &state)?;
+        check_state(config, whoami, public_keys, &state)?;
         Ok(state)
     };
     let result = open_state();
@@ -171,7 +172,7 @@ pub(crate) async fn restore_state(
     loop {
         match fetch_missing_state(settings, &log, &disk.state, transport).await {
             Ok(None) => return Ok(()),
-            Ok(Some(_)) => return check_state(config, whoami, &disk.public, &disk.state),
+            Ok(Some(_)) => return check_state(config, whoami, &disk.public_keys, &disk.state),
             Err(Error::Unavailable { .. }) if Instant::now() < deadline => {
                 tokio::time::sleep(RETRY_PAUSE).await;
             }
@@ -202,18 +203,18 @@ pub(crate) async fn check_with_members(
         if let Some(reason) =
             stale_directory::detect(&disk.cosigner, &disk.log, &disk.state, &answer)
         {
-            return Err(disk.admitted.exclude(&reason));
+            return Err(disk.membership.exclude(&reason));
         }
-        if let Ok(signed) = SignedFreeze::parse(&answer.freeze) {
+        if let Ok(signed) = SignedBuildFreeze::parse(&answer.freeze) {
             let view = View::new(&*disk.state);
             let is_authentic = administrators::have_signed(&view, &signed.note);
             if is_authentic.map_err(StartError::Unreadable)? {
-                disk.freeze.save(signed)?;
+                disk.allowed_builds.save(signed)?;
             }
         }
-        disk.freeze.mark_synced();
+        disk.allowed_builds.mark_synced();
     }
-    disk.freeze.check_build(crate::build())
+    disk.allowed_builds.check_build(crate::build())
 }
 
 /// `None` if the member does not answer.

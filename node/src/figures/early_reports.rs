@@ -9,10 +9,7 @@ use proto::v1::EarlyReport;
 use crate::Core;
 
 /// The current reports from before the election opened. Sheets of zeros, such as the canary's, are left out.
-pub(super) fn reports<T: Tables>(
-    core: &Core,
-    view: &View<'_, T>,
-) -> Result<Vec<EarlyReport>, Fault> {
+pub(super) fn find<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Vec<EarlyReport>, Fault> {
     let size = view.tree_size()?;
     let active = core.manifests.at(view, size)?;
     let active = active.filter(|active| !active.is_rehearsal());

@@ -72,7 +72,7 @@ pub(crate) async fn read(
             recorded_at: &|index| core.disk.checkpoints.time_of(index),
         };
         if matches!(query.leaf, None | Some(Leaf::Publish(_) | Leaf::Close(_))) {
-            node.early = early_reports::reports(core, &View::new(tables))?;
+            node.early = early_reports::find(core, &View::new(tables))?;
         }
         compute(tables, query, &node)
     });

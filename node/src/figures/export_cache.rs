@@ -17,7 +17,7 @@ use ledger::{Fault, LeafChange, Tables, View};
 use merkle::LeafIndex;
 use telemetry::ExportFormat;
 
-use crate::figures::Compressed;
+use crate::figures::CompressedBytes;
 use crate::figures::contest::{self, ContestNames};
 use crate::figures::response_cache::ResponseCache;
 use crate::process::{blocking, lock};
@@ -47,7 +47,7 @@ pub(crate) struct ExportSet {
     pub(crate) publication: Publication,
     supplement: export::Supplement,
     pub(crate) contests: ContestNames,
-    files: Mutex<BTreeMap<Download, Compressed>>,
+    files: Mutex<BTreeMap<Download, CompressedBytes>>,
 }
 
 /// One page of the feed.
@@ -143,7 +143,7 @@ impl ExportCache {
         &self,
         export_set: &Arc<ExportSet>,
         format: Download,
-    ) -> Result<Compressed, ExportError> {
+    ) -> Result<CompressedBytes, ExportError> {
         let _guard = self.write_lock.lock().await;
         if let Some(file) = export_set.cached_file(format) {
             return Ok(file);
@@ -151,7 +151,7 @@ impl ExportCache {
         let source = Arc::clone(export_set);
         let writing = blocking::run(move || {
             let bytes = format.checked_with(&source.publication, &source.supplement);
-            bytes.map(Compressed::new)
+            bytes.map(CompressedBytes::new)
         });
         let written = writing.await.map_err(|_panicked| ReadError::Interrupted)?;
         let file = written.map_err(|fault| self.report_failure(format, fault))?;
@@ -244,7 +244,7 @@ impl ExportSet {
         }))
     }
 
-    fn cached_file(&self, format: Download) -> Option<Compressed> {
+    fn cached_file(&self, format: Download) -> Option<CompressedBytes> {
         lock(&self.files).get(&format).cloned()
     }
 }

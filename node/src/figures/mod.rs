@@ -38,12 +38,12 @@ pub(crate) enum Detail {
 
 /// Bytes for many callers, plain and compressed. They are compressed only once.
 #[derive(Debug, Clone)]
-pub(crate) struct Compressed {
+pub(crate) struct CompressedBytes {
     pub(crate) plain: Bytes,
     pub(crate) gzip: Bytes,
 }
 
-impl Compressed {
+impl CompressedBytes {
     pub(crate) fn new(plain: Vec<u8>) -> io::Result<Self> {
         let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
         encoder.write_all(&plain)?;

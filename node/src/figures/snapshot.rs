@@ -93,7 +93,7 @@ fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSu
 
 /// The time since a leader last confirmed this node's state, in milliseconds; zero on the leader.
 pub(crate) fn confirmed_ms_ago(core: &Core) -> u64 {
-    if core.leads() && core.has_leader() {
+    if core.is_leader() && core.has_leader() {
         return 0;
     }
     u64::try_from(core.observed().unconfirmed_for(core.uptime()).as_millis()).unwrap_or(u64::MAX)
@@ -146,7 +146,7 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
     let reported = units.filter(|unit| unit.row.report.head().is_some());
     let rows = reported.filter_map(|night_unit| {
         let unit = night.roster.unit(&night_unit.row.unit)?;
-        Some(unit::result(unit, night_unit, rules))
+        Some(unit::encode_result(unit, night_unit, rules))
     });
     snapshot.units.extend(rows);
     snapshot
@@ -252,7 +252,7 @@ fn encode_national(rules: &caucus::Rules, national: &NationalDelegates) -> Vec<N
 }
 
 /// A snapshot without the fields that differ between responses. They are sent in a header or in `alive` events instead.
-pub(crate) fn published(snapshot: &ResultsSnapshot) -> serde_json::Value {
+pub(crate) fn shared_json(snapshot: &ResultsSnapshot) -> serde_json::Value {
     let mut value = serde_json::to_value(snapshot).unwrap_or_default();
     if let Some(fields) = value.as_object_mut() {
         fields.remove("confirmed_by_majority");

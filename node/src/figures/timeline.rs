@@ -99,7 +99,7 @@ impl Timeline {
     }
 
     /// The seconds since the last unit reported for the first time. `None` before the first report.
-    pub(crate) fn quiet_for(&self, now: u64) -> Option<u64> {
+    pub(crate) fn seconds_since_last_report(&self, now: u64) -> Option<u64> {
         let reported = self.moments.last()?.units_reported;
         let newest_first = self.moments.iter().rev();
         let unchanged = newest_first.take_while(|it| it.units_reported == reported && reported > 0);
@@ -285,7 +285,7 @@ mod tests {
     fn the_pace_is_that_of_the_last_ten_minutes() {
         let mut timeline = Timeline::default();
         assert_eq!(timeline.recent_reports(1_580_774_400), (0, 0));
-        assert_eq!(timeline.quiet_for(1_580_774_400), None);
+        assert_eq!(timeline.seconds_since_last_report(1_580_774_400), None);
         let first = 1_580_774_400;
         for minute in 0..60 {
             timeline.push_moment(Moment {
@@ -295,7 +295,10 @@ mod tests {
             });
         }
         assert_eq!(timeline.recent_reports(first + 59 * 60), (10, 600));
-        assert_eq!(timeline.quiet_for(first + 68 * 60), Some(540));
+        assert_eq!(
+            timeline.seconds_since_last_report(first + 68 * 60),
+            Some(540)
+        );
         assert_eq!(timeline.recent_reports(first + 9 * 60), (9, 540));
     }
 }

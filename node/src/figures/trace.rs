@@ -78,10 +78,10 @@ fn build<T: Tables>(
     view: &View<'_, T>,
     id: &UnitId,
 ) -> Result<Option<v1::UnitTrace>, Fault> {
-    let (Some(values), Some(recorded)) = (Worth::read(view)?, view.unit(id)?) else {
+    let (Some(worth), Some(recorded)) = (Worth::read(view)?, view.unit(id)?) else {
         return Ok(None);
     };
-    let values = &values;
+    let worth = &worth;
     let size = view.tree_size()?;
     let active = core.manifests.at(view, size)?;
     let unit = &recorded.unit;
@@ -90,7 +90,7 @@ fn build<T: Tables>(
         Kind::Precinct { .. } => (area, String::new()),
         Kind::Satellite { .. } => (String::new(), area),
     };
-    let district = values.roster.district_of(&values.rules, unit);
+    let district = worth.roster.district_of(&worth.rules, unit);
     let mut trace = v1::UnitTrace {
         election: core.whoami.election.clone(),
         rehearsal: active.is_some_and(|active| active.is_rehearsal()),
@@ -120,14 +120,14 @@ fn build<T: Tables>(
         trace.figures_leaf = source.figures.get();
     }
     if let Some(sheet) = &recorded.worksheet {
-        trace.worked = caucus::worked(values.rules.of_unit(unit), unit, sheet);
+        trace.worked = caucus::worked(worth.rules.of_unit(unit), unit, sheet);
     }
     for dispute in &recorded.disputes {
         trace.disputes.push(encode_dispute(view, dispute)?);
     }
     let recounts = recorded.counts_again.iter();
     trace.counted_again = recounts
-        .map(|count| encode_recount(count, &recorded, values))
+        .map(|count| encode_recount(count, &recorded, worth))
         .collect();
     let trail = view.trail(id)?;
     let skip_count = trail.len().saturating_sub(MAX_TRAIL);
@@ -137,8 +137,8 @@ fn build<T: Tables>(
     // The trace is for people who investigate one unit. It therefore shows all records, and whether the results pages
     // show the unit's figures.
     let unit = recorded.unit.clone();
-    let night_unit = NightUnit::of(recorded, values, Shown::Everything);
-    trace.result = Some(unit::result(&unit, &night_unit, &values.rules));
+    let night_unit = NightUnit::of(recorded, worth, Shown::Everything);
+    trace.result = Some(unit::encode_result(&unit, &night_unit, &worth.rules));
     Ok(Some(trace))
 }
 
@@ -301,7 +301,7 @@ fn encode_dispute<T: Tables>(
     })
 }
 
-fn encode_recount(count: &CountAgainView, recorded: &UnitView, values: &Worth) -> v1::CountedAgain {
+fn encode_recount(count: &CountAgainView, recorded: &UnitView, worth: &Worth) -> v1::CountedAgain {
     let sheet = &count.worksheet;
     v1::CountedAgain {
         kind: match count.kind {
@@ -311,11 +311,11 @@ fn encode_recount(count: &CountAgainView, recorded: &UnitView, values: &Worth) -
         .to_owned(),
         leaf_index: count.leaf.index.get(),
         adopted: count.adopted == Answered::Yes,
-        attendees: values.rules.attendees(sheet).get(),
+        attendees: worth.rules.attendees(sheet).get(),
         groups: rows::encode_sheet(
-            values.rules.of_unit(&recorded.unit),
+            worth.rules.of_unit(&recorded.unit),
             |column, group| sheet.number(column, group),
-            &values.of(&recorded.unit, sheet),
+            &worth.of(&recorded.unit, sheet),
         ),
     }
 }

@@ -10,7 +10,7 @@ use super::rows;
 
 /// The unit's row: its figures as reported and as recomputed, with their current worth. The equivalents of a satellite
 /// change with the attendance of its whole pool. Figures that must not be shown are omitted.
-pub(crate) fn result(unit: &Unit, night_unit: &NightUnit, rules: &Rules) -> UnitResult {
+pub(crate) fn encode_result(unit: &Unit, night_unit: &NightUnit, rules: &Rules) -> UnitResult {
     let NightUnit { row, release, .. } = night_unit;
     let (head, rules) = (row.report.head(), rules.of_unit(unit));
     let findings = night_unit.held_for.iter().map(ToString::to_string);

@@ -22,7 +22,7 @@ use crate::Core;
 #[derive(Debug, Clone)]
 pub(crate) struct Access {
     credential: Option<Arc<Credential>>,
-    phase: Phase,
+    phase: EmbargoPhase,
 }
 
 #[derive(derive_more::Debug)]
@@ -35,7 +35,7 @@ enum Credential {
 
 /// A node goes through these phases in their order.
 #[derive(Debug, Clone)]
-enum Phase {
+enum EmbargoPhase {
     /// The node has no rules yet. A snapshot may bring rules and figures while the call is answered.
     Unknown,
     Embargo(Box<EmbargoNotice>, Reach),
@@ -50,11 +50,11 @@ impl Access {
         request: &Parts,
     ) -> Result<Self, CallError> {
         if core.is_public.load(Ordering::Acquire) {
-            let (credential, phase) = (None, Phase::Open);
+            let (credential, phase) = (None, EmbargoPhase::Open);
             return Ok(Self { credential, phase });
         }
         let credential = Credential::from_request(core, source, request).map(Arc::new);
-        let phase = Phase::Unknown;
+        let phase = EmbargoPhase::Unknown;
         Self { credential, phase }.refresh(core)
     }
 
@@ -66,7 +66,7 @@ impl Access {
 
     /// The same caller's access now.
     fn refresh(&self, core: &Core) -> Result<Self, CallError> {
-        if matches!(self.phase, Phase::Open) {
+        if matches!(self.phase, EmbargoPhase::Open) {
             return Ok(self.clone());
         }
         let credential = self.credential.clone();
@@ -75,28 +75,29 @@ impl Access {
         {
             core.admission.allow_check(*source, line.id)?;
         }
-        let phase = core.read_here(|core, tables| read_phase(core, tables, credential.as_deref()));
+        let phase =
+            core.read_inline(|core, tables| read_phase(core, tables, credential.as_deref()));
         let phase = phase.map_err(|_fault| CallError::Unreadable)?;
         Ok(Self { credential, phase })
     }
 
     /// Whether an embargo has become known since the call was admitted. Its response must then not be sent.
     pub(super) fn is_outdated(&self, core: &Core) -> bool {
-        matches!(self.phase, Phase::Unknown)
+        matches!(self.phase, EmbargoPhase::Unknown)
             && !self
                 .refresh(core)
-                .is_ok_and(|now| !matches!(now.phase, Phase::Embargo(..)))
+                .is_ok_and(|now| !matches!(now.phase, EmbargoPhase::Embargo(..)))
     }
 
     /// Whether the response depends on the caller, so that no cache may keep it.
     pub(super) fn is_private(&self) -> bool {
-        matches!(&self.phase, Phase::Embargo(_, reach) if *reach != Reach::Nothing)
+        matches!(&self.phase, EmbargoPhase::Embargo(_, reach) if *reach != Reach::Nothing)
     }
 
     pub(crate) const fn reach(&self) -> &Reach {
         match &self.phase {
-            Phase::Embargo(_, reach) => reach,
-            Phase::Unknown | Phase::Open => &Reach::Everything,
+            EmbargoPhase::Embargo(_, reach) => reach,
+            EmbargoPhase::Unknown | EmbargoPhase::Open => &Reach::Everything,
         }
     }
 
@@ -130,19 +131,19 @@ impl Access {
     /// Refuses a caller who may not read this leaf, which must exist. The refusal tells a chair that it does.
     pub(crate) fn check_leaf(&self, core: &Core, index: LeafIndex) -> Result<(), CallError> {
         let is_readable =
-            core.read_here(|_, tables| View::new(tables).may_read(self.reach(), index));
+            core.read_inline(|_, tables| View::new(tables).may_read(self.reach(), index));
         let is_readable = is_readable.map_err(|_fault| CallError::Unreadable)?;
         self.refuse_unless(is_readable, Some(index))
     }
 
     fn refuse_unless(&self, is_allowed: bool, leaf: Option<LeafIndex>) -> Result<(), CallError> {
         match &self.phase {
-            Phase::Embargo(notice, _) if !is_allowed => {
+            EmbargoPhase::Embargo(notice, _) if !is_allowed => {
                 let mut notice = notice.clone();
                 notice.leaf = leaf;
                 Err(CallError::Embargoed(notice))
             }
-            Phase::Embargo(..) | Phase::Unknown | Phase::Open => Ok(()),
+            EmbargoPhase::Embargo(..) | EmbargoPhase::Unknown | EmbargoPhase::Open => Ok(()),
         }
     }
 }
@@ -151,14 +152,14 @@ fn read_phase<T: Tables>(
     core: &Core,
     tables: &T,
     credential: Option<&Credential>,
-) -> Result<Phase, Fault> {
+) -> Result<EmbargoPhase, Fault> {
     let view = View::new(tables);
     let Some(genesis) = view.genesis()? else {
-        return Ok(Phase::Unknown);
+        return Ok(EmbargoPhase::Unknown);
     };
     let Some(expected) = view.embargo()? else {
         core.is_public.store(true, Ordering::Release);
-        return Ok(Phase::Open);
+        return Ok(EmbargoPhase::Open);
     };
     let notice = EmbargoNotice {
         expected,
@@ -168,7 +169,7 @@ fn read_phase<T: Tables>(
         leaf: None,
     };
     let reach = credential.map_or(Ok(Reach::Nothing), |it| it.reach(core, tables))?;
-    Ok(Phase::Embargo(Box::new(notice), reach))
+    Ok(EmbargoPhase::Embargo(Box::new(notice), reach))
 }
 
 impl Credential {

@@ -91,7 +91,7 @@ pub(crate) struct CallGuard {
 /// All connections are busy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("all connections are busy")]
-pub(crate) struct Full;
+pub(crate) struct AllBusy;
 
 impl Connections {
     pub(crate) fn new(limits: ConnectionLimits) -> Arc<Self> {
@@ -106,7 +106,7 @@ impl Connections {
         self: &Arc<Self>,
         peer: SocketAddr,
         now: Instant,
-    ) -> Result<OpenConnection, Full> {
+    ) -> Result<OpenConnection, AllBusy> {
         let source = Source::new(peer);
         let mut table = lock(&self.table);
         let per_source = table.per_source.get(&source).copied().unwrap_or_default();
@@ -160,12 +160,12 @@ impl Connections {
 impl ConnectionTable {
     /// Closes the connection that has been idle longest. If one source has too many connections, only that source's
     /// connections are considered.
-    fn close_idlest(&mut self, only_source: Option<Source>) -> Result<(), Full> {
+    fn close_idlest(&mut self, only_source: Option<Source>) -> Result<(), AllBusy> {
         let connections = self.connections.values();
         let idle = connections
             .filter(|connection| only_source.is_none_or(|source| connection.source == source))
             .filter_map(|connection| Some((connection.idle_since()?, connection.id)));
-        let (_, id) = idle.min().ok_or(Full)?;
+        let (_, id) = idle.min().ok_or(AllBusy)?;
         self.close(id);
         Ok(())
     }
@@ -312,7 +312,7 @@ mod tests {
             .iter()
             .map(|entry| entry.connection().call(None))
             .collect();
-        assert_eq!(connections.admit(from(9), now).unwrap_err(), Full);
+        assert_eq!(connections.admit(from(9), now).unwrap_err(), AllBusy);
         drop(calls.remove(1));
         let _newcomer = connections.admit(from(9), now).unwrap();
         let all: Vec<&OpenConnection> = entries.iter().collect();

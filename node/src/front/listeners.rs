@@ -13,7 +13,7 @@ use telemetry::Metrics;
 
 use super::acceptor::Acceptor;
 use super::connections::{ConnectionLimits, Connections};
-use super::middleware::{PortKind, enter};
+use super::middleware::{PortKind, admit_call};
 use super::policy::Policies;
 use crate::Core;
 use crate::config::{Config, Proxies};
@@ -161,7 +161,7 @@ impl Port {
 
     /// Serves until `handle` stops it.
     pub(crate) async fn serve(self, router: Router, handle: Handle<SocketAddr>) -> io::Result<()> {
-        let router = router.layer(from_fn_with_state(self.kind, enter));
+        let router = router.layer(from_fn_with_state(self.kind, admit_call));
         let mut server = axum_server::from_tcp(self.listener)?
             .handle(handle)
             .acceptor(self.acceptor);

@@ -23,7 +23,8 @@ use super::connections::Connection;
 use super::cross_origin::{self, EXPOSED_HEADERS};
 use super::origin::is_own_page;
 use super::policy::{
-    ARRIVAL_TIMEOUT, Carrier, Class, Disclosure, OPERATIONS, Policies, Policy, RequestBody, UNKNOWN,
+    ARRIVAL_TIMEOUT, Class, Disclosure, NoteTransport, OPERATIONS, Policies, Policy, RequestBody,
+    UNKNOWN,
 };
 use super::problem::Problem;
 use super::request_id::REQUEST_ID;
@@ -46,7 +47,11 @@ pub(super) enum PortKind {
 }
 
 /// Admits a call, or rejects it with an error in the caller's protocol.
-pub(super) async fn enter(State(port): State<PortKind>, request: Request, next: Next) -> Response {
+pub(super) async fn admit_call(
+    State(port): State<PortKind>,
+    request: Request,
+    next: Next,
+) -> Response {
     let id = port.core().request_ids.get_or_create(request.headers());
     let (path, name) = (request.uri().path(), id.to_str().unwrap_or_default());
     let span = trace_span!(target: TARGET, "call", otel.kind = "server", path, request = name);
@@ -58,7 +63,8 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     let is_grpc = is_grpc(request.headers());
     let uri = request.uri().clone();
     let core = port.core();
-    let origin = cross_origin::trusted_origin(request.headers(), &core.pages, || port.addresses());
+    let origin =
+        cross_origin::trusted_origin(request.headers(), &core.page_origins, || port.addresses());
     if let Some(preflight) = cross_origin::preflight_response(request.method(), origin.as_ref()) {
         return preflight;
     }
@@ -117,7 +123,7 @@ async fn call_service(
         None => answer.await,
         Some(limit) => timeout(limit, answer)
             .await
-            .map_err(|_elapsed| CallError::Late)?,
+            .map_err(|_elapsed| CallError::TimedOut)?,
     };
     if access.as_ref().is_some_and(|it| it.is_outdated(core)) {
         return Err(RejectReason::Backlog.into());
@@ -217,7 +223,7 @@ impl Core {
                 self.last_minute.add_unanswered(self.uptime());
             }
         })?;
-        if policy.needs_election && !self.initialized() {
+        if policy.needs_election && !self.is_initialized() {
             return Err(CallError::NoElection);
         }
         if policy.disclosure != Disclosure::NoFigures {
@@ -238,8 +244,8 @@ impl Core {
         let claim = match class {
             Class::Submission(carrier) => {
                 let note = match carrier {
-                    Carrier::Grpc => proto::convert::submitted_note(body),
-                    Carrier::Http => claim::submitted_note(headers, body.clone()).ok(),
+                    NoteTransport::Grpc => proto::convert::submitted_note(body),
+                    NoteTransport::Http => claim::submitted_note(headers, body.clone()).ok(),
                 };
                 let Some(note) = note else {
                     return Claim::Nothing;
@@ -278,7 +284,7 @@ async fn read_body(headers: &HeaderMap, body: Body, max_bytes: usize) -> Result<
     match timeout(ARRIVAL_TIMEOUT, axum::body::to_bytes(body, max_bytes)).await {
         Ok(Ok(body)) => Ok(body),
         Ok(Err(_too_large)) => Err(CallError::TooLarge),
-        Err(_elapsed) => Err(CallError::Late),
+        Err(_elapsed) => Err(CallError::TimedOut),
     }
 }
 
@@ -303,7 +309,7 @@ mod tests {
     async fn a_request_that_does_not_come_is_not_waited_for() {
         let silence = futures::stream::pending::<Result<Bytes, Infallible>>();
         let silent = taken(Body::from_stream(silence)).await;
-        assert_eq!(silent, Err(CallError::Late));
+        assert_eq!(silent, Err(CallError::TimedOut));
     }
 
     #[tokio::test]

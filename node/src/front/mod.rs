@@ -93,7 +93,7 @@ pub(crate) enum CallError {
     /// The node has no election yet, so it cannot answer.
     NoElection,
     /// The request did not arrive, or was not answered, in time.
-    Late,
+    TimedOut,
     /// The request is larger than its kind allows, or was interrupted.
     TooLarge,
     /// Another web site's page made a browser send the request.
@@ -175,29 +175,29 @@ impl Admission {
         let (submissions, strangers) = (limits.submissions_in_flight, limits.strangers_in_flight);
         Self {
             // Bodies of up to 16 KiB. This is more than all notes in progress.
-            small_bodies: Permits::half_each(4_096),
-            image_bodies: Permits::half_each(512),
-            large_bodies: Permits::half_each(8),
+            small_bodies: Permits::half_per_source(4_096),
+            image_bodies: Permits::half_per_source(512),
+            large_bodies: Permits::half_per_source(8),
             submissions: Permits::new(submissions, seven_eighths(submissions)),
             strangers: Permits::new(strangers, strangers.div_euclid(8).max(1)),
             stranger_rate: RateLimit::new(quota(20, 40), quota(200, 200)),
             stranger_checks: Arc::new(Semaphore::new(MAX_STRANGER_CHECKS)),
-            pages: Permits::half_each(512),
-            reports: Permits::half_each(512),
-            reads: Permits::half_each(limits.reads_in_flight),
-            watchers: Permits::half_each(limits.watchers),
+            pages: Permits::half_per_source(512),
+            reports: Permits::half_per_source(512),
+            reads: Permits::half_per_source(limits.reads_in_flight),
+            watchers: Permits::half_per_source(limits.watchers),
             // Ninety desks behind one address, each with a call and a picture in progress.
-            work: Permits::half_each(512),
-            visitors: Permits::half_each(VISITOR_PERMITS),
+            work: Permits::half_per_source(512),
+            visitors: Permits::half_per_source(VISITOR_PERMITS),
             // Each of these calls may add an entry to the log. Ninety desks behind one address may request access at
             // the same time.
             visitor_rate: RateLimit::new(quota(2, 100), quota(20, 200)),
-            photographs: Permits::half_each(128),
-            manifests: Permits::half_each(16),
-            orders: Permits::half_each(64),
+            photographs: Permits::half_per_source(128),
+            manifests: Permits::half_per_source(16),
+            orders: Permits::half_per_source(64),
             // Only one of them takes effect.
-            starts: Permits::half_each(8),
-            probes: Permits::half_each(512),
+            starts: Permits::half_per_source(8),
+            probes: Permits::half_per_source(512),
             operations: Permits::new(64, 64),
             reputation: Reputation::default(),
             limits,
@@ -365,7 +365,7 @@ impl Admission {
     }
 
     /// Whether notes are rejected because the node is about to be stopped.
-    pub(crate) fn draining(&self) -> bool {
+    pub(crate) fn is_draining(&self) -> bool {
         self.draining.load(Ordering::Relaxed)
     }
 
@@ -388,7 +388,7 @@ impl Admission {
     }
 
     fn write_rejection(&self) -> Option<RejectReason> {
-        let draining = self.draining().then_some(RejectReason::Draining);
+        let draining = self.is_draining().then_some(RejectReason::Draining);
         draining.or_else(|| self.resource_rejection())
     }
 

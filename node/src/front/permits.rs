@@ -43,7 +43,7 @@ impl Permits {
     }
 
     /// `total` permits in total, and at most half of them for one source.
-    pub(super) fn half_each(total: usize) -> Arc<Self> {
+    pub(super) fn half_per_source(total: usize) -> Arc<Self> {
         Self::new(total, total.div_ceil(2))
     }
 
@@ -117,7 +117,7 @@ mod tests {
 
     #[test]
     fn a_place_is_free_again_when_its_call_ends_and_nobody_has_them_all() {
-        let permits = Permits::half_each(3);
+        let permits = Permits::half_per_source(3);
         let held = [1, 1, 2].map(|last| permits.take(source(last)));
         assert!(held.iter().all(Result::is_ok));
         assert_eq!(permits.take(source(1)).unwrap_err(), RejectReason::Share);

@@ -45,7 +45,7 @@ pub(crate) type Policies = BTreeMap<&'static str, Policy>;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Class {
     /// A signed note. Notes that name active keys and notes of strangers have separate permits.
-    Submission(Carrier),
+    Submission(NoteTransport),
     /// A page or a part of one that is embedded in this program.
     Page,
     /// Requests of a chair's page before and after a report, and data for checking a receipt.
@@ -72,7 +72,7 @@ pub(crate) enum Class {
 
 /// The format of a note in a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Carrier {
+pub(crate) enum NoteTransport {
     /// In a gRPC message.
     Grpc,
     /// As the body of an HTTP request, or in JSON.
@@ -150,7 +150,7 @@ pub(crate) const WORK: Policy = Policy {
 };
 
 const NOTE: Policy = Policy {
-    class: Class::Submission(Carrier::Grpc),
+    class: Class::Submission(NoteTransport::Grpc),
     writes: true,
     ..RESULTS
 };
@@ -220,7 +220,7 @@ pub(crate) const PHOTOGRAPH: Policy = Policy {
 
 /// A note over HTTP. If the node that served a page is unreachable, the page sends its note to another node.
 pub(crate) const POSTED_NOTE: Policy = Policy {
-    class: Class::Submission(Carrier::Http),
+    class: Class::Submission(NoteTransport::Http),
     any_origin: true,
     ..NOTE
 };
@@ -238,13 +238,13 @@ pub(super) const UNKNOWN: Policy = PROBE.no_figures();
 pub(crate) const METHODS: [(&str, Policy); 27] = [
     ("/tally.v1.Submissions/Submit", NOTE.no_figures()),
     ("/tally.v1.Receipts/GetReceipt", REPORT.one_unit()),
-    ("/tally.v1.Results/GetResults", RESULTS.released()),
-    ("/tally.v1.Results/WatchResults", WATCH.released()),
+    ("/tally.v1.Results/GetResults", RESULTS.published_only()),
+    ("/tally.v1.Results/WatchResults", WATCH.published_only()),
     ("/tally.v1.Results/GetOutlook", RESULTS),
     ("/tally.v1.Exports/GetExport", RESULTS),
     ("/tally.v1.Exports/GetFeed", RESULTS),
     ("/tally.v1.Canvass/GetCanvass", RESULTS),
-    ("/tally.v1.Effects/GetEffect", RESULTS.released()),
+    ("/tally.v1.Effects/GetEffect", RESULTS.published_only()),
     ("/tally.v1.Trace/GetUnit", RESULTS.one_unit()),
     ("/tally.v1.Transparency/GetCheckpoint", READ.no_figures()),
     ("/tally.v1.Transparency/GetEntries", READ),
@@ -303,7 +303,7 @@ impl Policy {
     }
 
     /// The same rules for a call that shows [`Disclosure::Released`].
-    pub(crate) const fn released(self) -> Self {
+    pub(crate) const fn published_only(self) -> Self {
         self.disclosing(Disclosure::Released)
     }
 

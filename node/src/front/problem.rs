@@ -145,7 +145,7 @@ impl From<CallError> for Problem {
             CallError::NoElection => {
                 Self::unavailable("this node has no election yet; run `tally cluster init`")
             }
-            CallError::Late => Self::new(
+            CallError::TimedOut => Self::new(
                 StatusCode::REQUEST_TIMEOUT,
                 "the request did not arrive in time",
             ),

@@ -22,17 +22,17 @@ const BYTES: &str = "application/octet-stream";
 
 /// Bytes that never change.
 pub(crate) fn fixed_bytes(bytes: impl Into<Bytes>) -> Response {
-    answer(BYTES, IMMUTABLE, bytes.into())
+    build(BYTES, IMMUTABLE, bytes.into())
 }
 
 /// Text that never changes.
 pub(crate) fn fixed_text(bytes: impl Into<Bytes>) -> Response {
-    answer(TEXT, IMMUTABLE, bytes.into())
+    build(TEXT, IMMUTABLE, bytes.into())
 }
 
 /// Text that may change.
 pub(crate) fn text(bytes: impl Into<Bytes>) -> Response {
-    answer(TEXT, NO_CACHE, bytes.into())
+    build(TEXT, NO_CACHE, bytes.into())
 }
 
 /// JSON that may change.
@@ -43,17 +43,17 @@ pub(crate) fn json(value: &impl Serialize) -> Response {
 /// The same with another status than 200.
 pub(crate) fn json_with(status: StatusCode, value: &impl Serialize) -> Response {
     match serde_json::to_vec(value) {
-        Ok(bytes) => (status, answer(JSON, NO_CACHE, bytes.into())).into_response(),
+        Ok(bytes) => (status, build(JSON, NO_CACHE, bytes.into())).into_response(),
         Err(error) => (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response(),
     }
 }
 
 /// JSON that is encoded already, and may change with the next release.
 pub(crate) fn json_text(text: &'static str) -> Response {
-    answer(JSON, NO_CACHE, text.into())
+    build(JSON, NO_CACHE, text.into())
 }
 
-fn answer(content_type: &'static str, cache_control: &'static str, bytes: Bytes) -> Response {
+fn build(content_type: &'static str, cache_control: &'static str, bytes: Bytes) -> Response {
     let headers = [
         (header::CONTENT_TYPE, content_type),
         (header::CACHE_CONTROL, cache_control),
@@ -71,7 +71,7 @@ pub(crate) struct TaggedContent {
 
 impl TaggedContent {
     /// The response to a request with these headers. `body` returns the bytes, and their encoding if they have one.
-    pub(crate) fn answer(
+    pub(crate) fn respond(
         &self,
         headers: &HeaderMap,
         body: impl FnOnce() -> (Option<&'static str>, Bytes),
@@ -89,7 +89,7 @@ impl TaggedContent {
         }
         let (encoding, bytes) = body();
         let encoding = encoding.map(|encoding| [(header::CONTENT_ENCODING, encoding)]);
-        let content = answer(self.content_type, self.cache_control, bytes);
+        let content = build(self.content_type, self.cache_control, bytes);
         (cache_headers, encoding, content).into_response()
     }
 }

@@ -1,13 +1,13 @@
 //! Which calls the node admits, and which it rejects.
 
-use super::policy::Carrier;
+use super::policy::NoteTransport;
 use super::*;
 use crate::front::source::tests::source;
 
 const CHAIR: KeyId = KeyId::from_bytes([1; 4]);
 
 const NOTE: Policy = Policy {
-    class: Class::Submission(Carrier::Grpc),
+    class: Class::Submission(NoteTransport::Grpc),
     request: policy::RequestBody::Whole(SMALL_BODY),
     response_timeout: None,
     total_timeout: None,

@@ -72,7 +72,7 @@ fn desks<T: Tables>(core: &Core, tables: &T) -> Result<node_activity::Desks, Fau
         calls: queue(Queue::Calls),
         photographs: queue(Queue::Photos),
         reviews: queue(Queue::Review),
-        mailbox_silent_seconds: waiting.mailbox_silent,
+        mailbox_silent_seconds: waiting.mailbox_idle_seconds,
     })
 }
 

@@ -32,7 +32,7 @@ impl Service {
             return Ok(Obeyed::default());
         }
         let verified = authorization::verify(&self.core, bytes).await;
-        let _guard = self.core.orders.execution_lock.lock().await;
+        let _guard = self.core.seen_orders.execution_lock.lock().await;
         let signed_order = verified?;
         let SignedOrder { order, note, .. } = &signed_order;
         tracing::info!(order = %order.verb, signer = signer(note), "an order");
@@ -60,7 +60,7 @@ impl Cluster for Service {
     }
 
     async fn join(&self, request: Request<JoinRequest>) -> Result<Response<JoinResponse>, Status> {
-        if self.core.disk.admitted.is_admitted() {
+        if self.core.disk.membership.is_admitted() {
             return Err(Status::already_exists(
                 "this node already takes part in a cluster",
             ));
@@ -113,7 +113,7 @@ async fn execute(core: &Arc<Core>, order: &Order) -> Result<(), OrderError> {
         OrderVerb::Resume(ordinal) => set_drained(core, *ordinal, expected, false).await?,
         OrderVerb::ResumeCosigning(ordinal) => {
             check_target(core, *ordinal, expected)?;
-            resume_order::resume(core).await?;
+            resume_order::execute(core).await?;
         }
         OrderVerb::Transfer(ordinal) => transfer(core, *ordinal, expected).await?,
         OrderVerb::Found(_) => {
@@ -153,8 +153,8 @@ async fn transfer(core: &Arc<Core>, ordinal: u64, expected: u64) -> Result<(), O
         return Ok(());
     }
     if !status.members.voters.contains(&ordinal) {
-        let what = format!("node {ordinal} does not vote, so it cannot lead");
-        return Err(OrderRefusal::new("no_vote", what, "name a voter"));
+        let message = format!("node {ordinal} does not vote, so it cannot lead");
+        return Err(OrderRefusal::new("no_vote", message, "name a voter"));
     }
     // A node that is cut off is also behind, but waiting does not help it. The replica names the cause.
     if !core.replica.links().is_cut_off(ordinal) {
@@ -168,14 +168,14 @@ async fn transfer(core: &Arc<Core>, ordinal: u64, expected: u64) -> Result<(), O
 fn check_target(core: &Core, ordinal: u64, expected: u64) -> Result<(), OrderRefusal> {
     let own_id = core.whoami.ordinal;
     if ordinal != own_id {
-        let what = format!("this is node {own_id}, the order is for {ordinal}");
+        let message = format!("this is node {own_id}, the order is for {ordinal}");
         let advice = "send it to the node that it names";
-        return Err(OrderRefusal::new("other_node", what, advice));
+        return Err(OrderRefusal::new("other_node", message, advice));
     }
     if expected != core.run_id {
-        let what = "this process started after the order was given";
+        let message = "this process started after the order was given";
         let advice = "check the node's status and give the order again";
-        return Err(OrderRefusal::new("overtaken", what, advice));
+        return Err(OrderRefusal::new("overtaken", message, advice));
     }
     Ok(())
 }

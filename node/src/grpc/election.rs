@@ -23,7 +23,7 @@ use crate::front::policy::ARRIVAL_TIMEOUT;
 use crate::grpc::status;
 use crate::identity::whoami;
 use crate::orders::OrderError;
-use crate::orders::authorization::{verify_founding, verify_succession};
+use crate::orders::authorization::{verify_founding, verify_recovery};
 use crate::submission;
 use crate::{Core, ReadFor};
 
@@ -41,7 +41,7 @@ impl Service {
     ) -> Result<InitResponse, OrderError> {
         // The first message has the same time limit as a whole request.
         let first = timeout(ARRIVAL_TIMEOUT, stream.message()).await;
-        let first = first.map_err(|_elapsed| CallError::Late)??;
+        let first = first.map_err(|_elapsed| CallError::TimedOut)??;
         let Some(recover_request::Part::Start(start)) = first.and_then(|first| first.part) else {
             let message = "the first message of a recovery must be its start";
             return Err(Status::invalid_argument(message).into());
@@ -57,7 +57,7 @@ impl Service {
         let succession = checked.await?;
         let _guard = self.lock_start()?;
         succession.members.admit(&self.core)?;
-        let support = succession.members.found(&self.core).await?;
+        let support = succession.members.found_cluster(&self.core).await?;
         let mut index = 0_u64;
         while let Some(part) = stream.message().await? {
             let Some(recover_request::Part::Leaves(leaves)) = part.part else {
@@ -71,7 +71,7 @@ impl Service {
                 index = index.saturating_add(1);
             }
         }
-        verify_succession(&self.core, &order_copy, &succession.manifest).await?;
+        verify_recovery(&self.core, &order_copy, &succession.manifest).await?;
         let outcome = succession.finish(&self.core, support).await?;
         Ok(encode_outcome(&self.core, &outcome))
     }
@@ -117,9 +117,9 @@ impl Election for Service {
             if let Some(refill) = refill {
                 let leaves = refill.leaf_hashes.iter().map(|it| status::parse_hash(it));
                 let leaves = leaves.collect::<Result<_, _>>()?;
-                self.core.refill.set(leaves, self.core.has_begun()?);
+                self.core.recovery_gate.set(leaves, self.core.has_begun()?);
             }
-            Ok(initialized(&self.core))
+            Ok(initialized_response(&self.core))
         };
         to_response(admitting.await)
     }
@@ -134,15 +134,15 @@ impl Election for Service {
             });
             let start = checked.await?;
             let _guard = self.lock_start()?;
-            if self.core.initialized() && self.core.applied_size().get() > 0 {
+            if self.core.is_initialized() && self.core.applied_size().get() > 0 {
                 let message = "this cluster already has an election";
                 return Err(Status::already_exists(message).into());
             }
             start.members.admit(&self.core)?;
-            let level = start.members.found(&self.core).await?.level;
-            submission::check_open(&self.core)?;
+            let level = start.members.found_cluster(&self.core).await?.level;
+            submission::check_accepting(&self.core)?;
             let command = Command::manifest(self.core.command_time(), start.note, start.files);
-            let outcome = submission::record_first(&self.core, command, level).await?;
+            let outcome = submission::record_at_founding(&self.core, command, level).await?;
             Ok(encode_outcome(&self.core, &outcome))
         };
         to_response(founding.await)
@@ -174,7 +174,7 @@ impl Election for Service {
         });
         let message = checked.await?;
         self.core.stop_cosigning(StopKind::LogReplaced, &message);
-        self.core.disk.retired.retire(&message).map_err(|error| {
+        self.core.disk.retirement.retire(&message).map_err(|error| {
             tracing::error!(%error, "the log was replaced, but this could not be saved to disk");
             self.core.fail_on_disk_error(&error);
             Status::internal("this node has stopped, but could not save that to its disk")
@@ -196,13 +196,13 @@ fn to_response(result: Result<InitResponse, OrderError>) -> Result<Response<Init
         Ok(response) => Ok(Response::new(response)),
         Err(OrderError::Refused(why)) => {
             tracing::warn!(code = why.code, %why, "a request to start a cluster was refused");
-            Ok(Response::new(refused(why)))
+            Ok(Response::new(refusal_response(why)))
         }
         Err(OrderError::Failed(status)) => Err(status),
     }
 }
 
-fn refused(why: impl Into<Refusal>) -> InitResponse {
+fn refusal_response(why: impl Into<Refusal>) -> InitResponse {
     InitResponse {
         result: Some(init_response::Result::Refused(why.into())),
     }
@@ -210,13 +210,13 @@ fn refused(why: impl Into<Refusal>) -> InitResponse {
 
 fn encode_outcome(core: &Core, outcome: &Outcome) -> InitResponse {
     match outcome {
-        Outcome::Refused { refusal, .. } => refused(refusal),
-        Outcome::Recorded { .. } => initialized(core),
+        Outcome::Refused { refusal, .. } => refusal_response(refusal),
+        Outcome::Recorded { .. } => initialized_response(core),
     }
 }
 
 /// The answer after this node was admitted or started, with its pinned election.
-fn initialized(core: &Core) -> InitResponse {
+fn initialized_response(core: &Core) -> InitResponse {
     let initialized = Initialized {
         genesis: core.whoami.genesis.as_bytes().to_vec().into(),
         incarnation: core.disk.incarnation.to_string(),
@@ -227,7 +227,7 @@ fn initialized(core: &Core) -> InitResponse {
 }
 
 /// The content of a checked request to start a cluster.
-struct Founding {
+struct FoundingRequest {
     manifest: Manifest,
     note: Vec<u8>,
     files: Vec<Vec<u8>>,
@@ -235,13 +235,17 @@ struct Founding {
 }
 
 /// Checks a request against the pinned manifest, this node's own line in it, and the members.
-fn check_founding(core: &Core, bundle: Bundle, members: Vec<Member>) -> Result<Founding, Status> {
+fn check_founding(
+    core: &Core,
+    bundle: Bundle,
+    members: Vec<Member>,
+) -> Result<FoundingRequest, Status> {
     let (note, manifest) = pinned_manifest(core, &bundle)?;
-    whoami::check_node_line(&core.whoami, &core.disk.public, &manifest)
+    whoami::check_node_line(&core.whoami, &core.disk.public_keys, &manifest)
         .map_err(|error| Status::failed_precondition(error.to_string()))?;
     let files = bundle.files.into_iter();
     let files = files.filter(|file| manifest.named_files().contains(&sha256(file)));
-    Ok(Founding {
+    Ok(FoundingRequest {
         members: InitialMembers::new(&manifest, members)?,
         files: files.map(Vec::from).collect(),
         manifest,

@@ -15,7 +15,7 @@ use tonic::{Request, Response, Status};
 use super::Service;
 use crate::figures::embargo;
 use crate::operations::readiness::{self, ReadinessCheck};
-use crate::operations::self_test::{self, PathTest};
+use crate::operations::self_test::{self, SelfTestResult};
 use crate::orders::manifest_members::ManifestMembers;
 use crate::orders::members::cluster_status;
 use crate::orders::rule_level::{self, NextLevel};
@@ -31,7 +31,8 @@ impl StatusService for Service {
         let core = &self.core;
         let age = request.metadata().get(TEST_AGE);
         let age = age.and_then(|seconds| seconds.to_str().ok()?.parse().ok());
-        let testing = age.map(|seconds| self_test::newest(core, Duration::from_secs(seconds)));
+        let testing =
+            age.map(|seconds| self_test::recent_result(core, Duration::from_secs(seconds)));
         let test = OptionFuture::from(testing).await.flatten();
         let tree = core.read_tables(ReadFor::Chair, |core, tables| {
             let view = &View::new(tables);
@@ -59,20 +60,20 @@ impl StatusService for Service {
     }
 }
 
-fn add_test(status: &mut NodeStatus, mut test: PathTest) {
+fn add_test(status: &mut NodeStatus, mut test: SelfTestResult) {
     status.path_works = Some(test.fault.is_none() && status.cosigning_stopped.is_empty());
     for member in &mut status.members {
         let error = test.connection_errors.remove(&member.ordinal);
         member.connection_error = error.unwrap_or_default();
     }
     if let Some((cause, why)) = test.fault {
-        let check = check("path", cause, Severity::Warning, why, &status.node);
+        let check = encode_check("path", cause, Severity::Warning, why, &status.node);
         status.warnings.push(check.sentence.clone());
         status.checks.push(check);
     }
 }
 
-fn check(name: &str, cause: Cause, severity: Severity, why: &str, node: &str) -> Check {
+fn encode_check(name: &str, cause: Cause, severity: Severity, why: &str, node: &str) -> Check {
     Check {
         name: name.to_owned(),
         cause: cause.to_string(),
@@ -103,7 +104,8 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
     let stop = stop.as_ref();
     let faults = checks.iter().filter_map(|it| {
         let (cause, severity, why) = it.verdict.fault()?;
-        Some(check(it.name.as_str(), cause, severity, why, &whoami.id))
+        let name = it.name.as_str();
+        Some(encode_check(name, cause, severity, why, &whoami.id))
     });
     NodeStatus {
         checks: faults.collect(),
@@ -130,9 +132,9 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
         run: core.run_id,
         ready: readiness::all_passed(checks),
         problems: checks.iter().filter_map(ReadinessCheck::problem).collect(),
-        draining: core.admission.draining(),
+        draining: core.admission.is_draining(),
         manifest_version: members.map_or(0, ManifestMembers::version),
-        admitted: core.disk.admitted.is_admitted(),
+        admitted: core.disk.membership.is_admitted(),
         peer_address: whoami.peer_address.as_str().to_owned(),
         api_address: whoami.api_address.as_str().to_owned(),
         has_leader: Some(core.has_leader()),
@@ -140,13 +142,13 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
         time: Some(core.clock.seconds().get()),
         free_bytes: core.disk.directory.space().ok().map(|it| it.free_bytes),
         certificate_expires: readiness::first_expiry(core),
-        allowed_builds: core.disk.freeze.allowed(),
+        allowed_builds: core.disk.allowed_builds.names(),
         installed_build: installed_build().unwrap_or_default(),
         rule_level: tree.rule_level.get(),
         known_rule_level: RuleLevel::NEWEST.get(),
         way_back_seconds: match rule_level::next_level(core, tree.rule_level) {
             NextLevel::After(_, remaining) => Some(remaining.as_secs()),
-            NextLevel::Unknown | NextLevel::Upgrading => None,
+            NextLevel::Unsupported | NextLevel::SeveralBuildsAllowed => None,
         },
         embargo: tree.embargo,
         ..cluster_status(core, members)

@@ -23,7 +23,7 @@ use tonic::{Request, Response, Status};
 use tracing::{Instrument as _, trace_span};
 
 use crate::cluster::bootstrap;
-use crate::consensus::peer_calls::Support;
+use crate::consensus::peer_calls::ReleaseFeatures;
 use crate::cosigning::{cosign_request, gossip};
 use crate::front::listeners::{MAX_HEADER_BYTES, MAX_STREAMS, PING_INTERVAL, PING_TIMEOUT};
 use crate::front::peers::incoming;
@@ -122,11 +122,11 @@ impl Peer for PeerService {
         if self.core.awaited_receipts.has_callers() {
             let (core, checkpoint) = (Arc::clone(&self.core), request.checkpoint.clone());
             self.client_runtime
-                .spawn(gossip::complete(core, checkpoint, line_receiver));
+                .spawn(gossip::complete_checkpoint(core, checkpoint, line_receiver));
         } else {
             drop(line_receiver);
         }
-        let answer = cosign_request::answer(&self.core, caller, tree).await;
+        let answer = cosign_request::handle(&self.core, caller, tree).await;
         match &answer {
             Ok(line) => {
                 if let Err(line) = line_sender.send(line.clone()) {
@@ -141,7 +141,7 @@ impl Peer for PeerService {
         }
         Ok(self
             .guard
-            .answer(cosign_request::response(&self.core, answer)))
+            .answer(cosign_request::encode_response(&self.core, answer)))
     }
 
     async fn publish(
@@ -162,7 +162,7 @@ impl Peer for PeerService {
         request: Request<GossipRequest>,
     ) -> Result<Response<GossipResponse>, Status> {
         let caller = self.guard.check(&request)?;
-        let answer = gossip::answer(&self.core, caller, request.into_inner()).await?;
+        let answer = gossip::handle_request(&self.core, caller, request.into_inner()).await?;
         Ok(self.guard.answer(answer))
     }
 
@@ -242,8 +242,8 @@ impl Peer for PeerService {
             "agreed to start with the members that it names"
         );
         Ok(self.guard.answer(AgreeResponse {
-            rule_level: Support::THIS_RELEASE.level.get(),
-            restores_amendments: Support::THIS_RELEASE.restores_amendments,
+            rule_level: ReleaseFeatures::THIS_RELEASE.level.get(),
+            restores_amendments: ReleaseFeatures::THIS_RELEASE.restores_amendments,
         }))
     }
 }

@@ -230,7 +230,7 @@ async fn watch(
         tokio::select! {
             is_running = next_change => if !is_running { return },
             () = sender.closed() => return,
-            () = core.draining.cancelled() => return,
+            () = core.shutdown.cancelled() => return,
         }
     }
 }

@@ -79,7 +79,7 @@ impl From<CallError> for Status {
             CallError::Embargoed(notice) => notice.to_status(),
             CallError::Unreadable => Self::data_loss("this node's state cannot be read"),
             CallError::NoElection => not_initialized(),
-            CallError::Late => Self::deadline_exceeded("the call did not arrive in time"),
+            CallError::TimedOut => Self::deadline_exceeded("the call did not arrive in time"),
             CallError::TooLarge => {
                 Self::invalid_argument("the request is too large or was interrupted")
             }
@@ -104,8 +104,8 @@ impl From<ImageError> for Status {
     fn from(error: ImageError) -> Self {
         let text = error.to_string();
         match error {
-            ImageError::Unknown | ImageError::OtherSize => Self::invalid_argument(text),
-            ImageError::NoRoom | ImageError::NotWritten => Self::resource_exhausted(text),
+            ImageError::Unknown | ImageError::SizeMismatch => Self::invalid_argument(text),
+            ImageError::NoSpace | ImageError::NotWritten => Self::resource_exhausted(text),
             ImageError::Record(error) => error.into(),
             ImageError::Read(error) => error.into(),
         }
@@ -120,7 +120,7 @@ impl From<RecordError> for Status {
                 let status = with_pushback(Self::unavailable(text), SHORT_RETRY);
                 with_leader(status, leader.as_deref())
             }
-            RecordError::Retired => Self::failed_precondition(text),
+            RecordError::LogReplaced => Self::failed_precondition(text),
             RecordError::Stopped(_) => Self::data_loss(text),
         }
     }

@@ -9,7 +9,7 @@ use proto::v1::{
 use tonic::{Request, Response, Status};
 
 use super::Service;
-use crate::cosigning::receipts::in_tree;
+use crate::cosigning::receipts::optional_proof;
 use crate::grpc::status;
 
 /// The largest number of leaves in one response. At 8 KiB each they stay below gRPC's limit of 4 MiB.
@@ -73,7 +73,7 @@ impl Transparency for Service {
         let GetInclusionProofRequest { index, size } = request.into_inner();
         let proof = self.core.read_public(move |_, view| {
             let proof = view.inclusion(LeafIndex::new(index), TreeSize::new(size));
-            in_tree(proof.map(|proof| proof.hashes))
+            optional_proof(proof.map(|proof| proof.hashes))
         });
         proof_response(proof.await?)
     }
@@ -85,7 +85,7 @@ impl Transparency for Service {
         let GetConsistencyProofRequest { from, to } = request.into_inner();
         let proof = self.core.read_public(move |_, view| {
             let proof = view.consistency(TreeSize::new(from), TreeSize::new(to));
-            in_tree(proof.map(|proof| proof.hashes))
+            optional_proof(proof.map(|proof| proof.hashes))
         });
         proof_response(proof.await?)
     }

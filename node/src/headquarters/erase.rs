@@ -110,7 +110,7 @@ async fn erase(core: &Arc<Core>, state: &Arc<StateDb>, count: u64) -> Result<(),
     // The deletions must be in the database before it is rewritten.
     let (rows, database) = (Arc::clone(core.replica.state()), Arc::clone(state));
     run_rewrite(move || rows.write().and_then(|()| database.rewrite())).await?;
-    cut_log(core).await?;
+    truncate_log(core).await?;
     let log = Arc::clone(&core.disk.log);
     run_rewrite(move || log.rewrite()).await?;
 
@@ -131,7 +131,7 @@ async fn erase(core: &Arc<Core>, state: &Arc<StateDb>, count: u64) -> Result<(),
 }
 
 /// Makes a snapshot of the rewritten state, and cuts off the log up to it.
-async fn cut_log(core: &Arc<Core>) -> Result<(), EraseError> {
+async fn truncate_log(core: &Arc<Core>) -> Result<(), EraseError> {
     let old_snapshots = snapshots(core).await?;
     let last_applied = core.replica.status().applied.unwrap_or_default();
     core.replica.snapshot().await?;
@@ -141,7 +141,7 @@ async fn cut_log(core: &Arc<Core>) -> Result<(), EraseError> {
     core.replica.cut_log(last_applied).await?;
     if !wait_for_status(core, |status| status.purged >= Some(last_applied)).await {
         // A leader keeps entries for a follower that is down. The next leader sends that follower a snapshot instead.
-        if core.leads() {
+        if core.is_leader() {
             core.replica.transfer_leadership().await?;
         }
         return Err(EraseError::LogKept);

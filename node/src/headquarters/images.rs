@@ -30,11 +30,11 @@ const PERIOD: Duration = Duration::from_secs(5);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum UploadState {
     /// The number of bytes that have arrived. The next part starts there.
-    Part(u64),
+    Partial(u64),
     /// A majority of the nodes has it.
     Stored,
     /// The bytes differ from the announced hash. They were deleted.
-    Wrong,
+    HashMismatch,
 }
 
 /// Why an image is refused.
@@ -45,12 +45,12 @@ pub(crate) enum ImageError {
     Unknown,
     /// It was announced with another size.
     #[error("the image has another size than was announced")]
-    OtherSize,
+    SizeMismatch,
     /// The remaining disk space is reserved for reports.
     #[error(
         "this node's disk has no space for photographs, but reports are still accepted. Send it to another node"
     )]
-    NoRoom,
+    NoSpace,
     /// The disk failed to write the image. Reports may still be accepted, because that depends on the log's disk.
     #[error("this node's disk could not store the image")]
     NotWritten,
@@ -79,8 +79,8 @@ pub(crate) async fn append_part(
     let append =
         move |images: &HashedFiles| images.append(hash.as_bytes(), announced.bytes, offset, &part);
     match run_disk_io(core, append).await? {
-        ArrivedBytes::Part(received) => Ok(UploadState::Part(received)),
-        ArrivedBytes::Wrong => Ok(UploadState::Wrong),
+        ArrivedBytes::Part(received) => Ok(UploadState::Partial(received)),
+        ArrivedBytes::Wrong => Ok(UploadState::HashMismatch),
         ArrivedBytes::Whole => {
             replicate(core, hash).await?;
             Ok(UploadState::Stored)
@@ -115,7 +115,7 @@ fn check_space(core: &Core) -> Result<(), ImageError> {
         return Ok(());
     }
     core.metrics.images_refused.increment(ImageRefusal::NoRoom);
-    Err(ImageError::NoRoom)
+    Err(ImageError::NoSpace)
 }
 
 /// Copies a complete image to a majority of the nodes, and then records that it is stored.
@@ -173,7 +173,7 @@ pub(crate) async fn store(core: &Arc<Core>, hash: Hash, bytes: Bytes) -> Result<
     }
     let entry = entry.ok_or(ImageError::Unknown)?;
     if u64::try_from(bytes.len()) != Ok(entry.bytes) {
-        return Err(ImageError::OtherSize);
+        return Err(ImageError::SizeMismatch);
     }
     check_space(core)?;
     run_disk_io(core, move |images| images.put(hash.as_bytes(), &bytes)).await
@@ -190,7 +190,7 @@ pub(crate) async fn find(core: &Arc<Core>, hash: Hash) -> Result<Option<Bytes>, 
         };
         match store(core, hash, bytes.clone()).await {
             // An image can be shown even if this disk cannot store it.
-            Ok(true) | Err(ImageError::NoRoom | ImageError::NotWritten) => return Ok(Some(bytes)),
+            Ok(true) | Err(ImageError::NoSpace | ImageError::NotWritten) => return Ok(Some(bytes)),
             Ok(false) => {}
             Err(error) => return Err(error),
         }

@@ -22,7 +22,7 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 
 use crate::consensus::barrier;
-use crate::submission::{RecordError, check_open, on_leader, unavailable};
+use crate::submission::{RecordError, check_accepting, on_leader, unavailable};
 use crate::{Core, ReadError, ReadFor};
 
 /// Brings a command from a caller to its answer. Only commands that the state accepts are proposed, so that invalid
@@ -60,7 +60,7 @@ pub(crate) fn record<'a>(
 ) -> BoxFuture<'a, Result<Answer, RecordError>> {
     let command = Bytes::from(serde_json::to_vec(command).unwrap_or_default());
     Box::pin(async move {
-        check_open(core)?;
+        check_accepting(core)?;
         let local = || propose(core, command.clone());
         let remote = |peer| core.peers.forward_work(peer, command.clone());
         on_leader(core, local, remote).await
@@ -124,7 +124,7 @@ pub(super) async fn wait_for_check(
 pub(crate) struct WaitingWork {
     pub(crate) queues: Vec<QueueView>,
     /// For how long no program has read the mailbox, in seconds; `None` if there is no mailbox.
-    pub(crate) mailbox_silent: Option<u64>,
+    pub(crate) mailbox_idle_seconds: Option<u64>,
 }
 
 /// Reads the waiting work. Units under review in the ledger count as waiting, unless a reviewer is working on them.
@@ -142,7 +142,7 @@ pub(crate) fn waiting_work<T: Tables>(core: &Core, tables: &T) -> Result<Waiting
     }
     Ok(WaitingWork {
         queues,
-        mailbox_silent: match work.mailbox_silent()? {
+        mailbox_idle_seconds: match work.mailbox_silent()? {
             None => mailbox_idle_since_recovery(core, tables, &work)?,
             silent => silent,
         },

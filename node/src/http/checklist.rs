@@ -12,8 +12,8 @@ use note::{SignedNote, b64};
 
 use crate::front::problem::Problem;
 use crate::front::response;
-use crate::headquarters::http::overview::machines;
-use crate::headquarters::http::signed_in::SignedIn;
+use crate::headquarters::http::overview::node_counts;
+use crate::headquarters::http::signed_in::DeskUser;
 use crate::headquarters::http::waiting_cache::WaitingCache;
 use crate::operations::{canary_reports, readiness as health};
 use crate::orders::administrators;
@@ -26,7 +26,7 @@ pub(crate) async fn list(
     State(core): State<Arc<Core>>,
     State(waiting): State<Arc<WaitingCache>>,
     State(shared): State<Arc<Mutex<SharedFindings>>>,
-    SignedIn(person): SignedIn,
+    DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     let mut list = node_checklist(&core, &waiting).await?;
     if person.is_some_and(|person| person.role == Role::Supervisor) {
@@ -72,9 +72,9 @@ async fn node_checklist(core: &Arc<Core>, waiting: &WaitingCache) -> Result<Read
     let faults = faults.map(|fault| format!("{}: {fault}", core.whoami.id));
     let members = cluster_status(core, None).members.into_iter();
     let cluster = ClusterFacts {
-        machines: machines(core),
+        machines: node_counts(core),
         faults: faults.collect(),
-        allowed_builds: core.disk.freeze.allowed(),
+        allowed_builds: core.disk.allowed_builds.names(),
         excluded: members.filter(|it| it.excluded).map(|it| it.name).collect(),
         canary,
     };

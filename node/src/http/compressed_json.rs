@@ -12,7 +12,7 @@ use replica::rocks::FrozenTables;
 use serde::Serialize;
 
 use crate::Core;
-use crate::figures::Compressed;
+use crate::figures::CompressedBytes;
 use crate::front::problem::Problem;
 use crate::front::response::{JSON, NO_CACHE, TaggedContent, accepts_encoding};
 
@@ -20,7 +20,7 @@ use crate::front::response::{JSON, NO_CACHE, TaggedContent, accepts_encoding};
 #[derive(Debug)]
 pub(super) struct CompressedJson {
     tag: merkle::Hash,
-    bytes: Compressed,
+    bytes: CompressedBytes,
 }
 
 impl CompressedJson {
@@ -44,24 +44,24 @@ impl CompressedJson {
         let plain = serde_json::to_vec(value)?;
         Ok(Self {
             tag: merkle::sha256(&plain),
-            bytes: Compressed::new(plain)?,
+            bytes: CompressedBytes::new(plain)?,
         })
     }
 
     /// The response to a request with these headers. It has no body if the client already has the current version.
-    pub(super) fn answer(&self, headers: &HeaderMap) -> Response {
+    pub(super) fn respond(&self, headers: &HeaderMap) -> Response {
         let tagged = TaggedContent {
             tag: self.tag,
             cache_control: NO_CACHE,
             content_type: JSON,
         };
-        tagged.answer(headers, || smallest_encoding(&self.bytes, headers))
+        tagged.respond(headers, || smallest_encoding(&self.bytes, headers))
     }
 }
 
 /// The smallest form that the caller can read, and its encoding.
 pub(super) fn smallest_encoding(
-    bytes: &Compressed,
+    bytes: &CompressedBytes,
     headers: &HeaderMap,
 ) -> (Option<&'static str>, Bytes) {
     if accepts_encoding(headers, "gzip") {
@@ -83,7 +83,7 @@ mod tests {
         let with = |name, value: &str| {
             let mut headers = HeaderMap::new();
             headers.insert(name, value.parse().unwrap());
-            json.answer(&headers)
+            json.respond(&headers)
         };
         let tag = format!("\"{}\"", json.tag.to_hex());
         assert_eq!(with(header::IF_NONE_MATCH, &tag).status(), 304);

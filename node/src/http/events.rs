@@ -26,7 +26,7 @@ use crate::consensus::barrier;
 use crate::figures::Detail;
 use crate::figures::contest_query::{ChosenContest, NamedContest};
 use crate::figures::response_cache::ResponseCache;
-use crate::figures::snapshot::{self, published};
+use crate::figures::snapshot::{self, shared_json};
 use crate::front::access::Access;
 use crate::front::problem::Problem;
 
@@ -124,7 +124,7 @@ impl Subscriber {
         let core = Arc::clone(&self.core);
         let event = tokio::select! {
             event = self.wait() => event?,
-            () = core.draining.cancelled() => return None,
+            () = core.shutdown.cancelled() => return None,
         };
         if let Topic::Results(visibility, access, _) = &self.topic {
             access.check_again(&core, *visibility).ok()?;
@@ -177,7 +177,7 @@ impl EventCache {
                 let view = &view.of_contest(key.1);
                 let json = match topic {
                     Topic::Results(visibility, ..) => {
-                        published(&snapshot::read(core, view, Detail::Statewide, visibility)?)
+                        shared_json(&snapshot::read(core, view, Detail::Statewide, visibility)?)
                     }
                     Topic::Page(page, _) => serde_json::json!(page.totals(core, view)?),
                 };

@@ -60,7 +60,7 @@ pub(super) async fn file(
         (header::CONTENT_DISPOSITION, disposition),
         (TREE_SIZE, size),
     ];
-    let file = tagged.answer(&headers, || smallest_encoding(&file, &headers));
+    let file = tagged.respond(&headers, || smallest_encoding(&file, &headers));
     Ok((file_headers, published, file).into_response())
 }
 

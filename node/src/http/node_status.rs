@@ -102,14 +102,14 @@ pub(super) async fn status(
         embargoed,
         node: core.whoami.id.clone(),
         version: crate::VERSION,
-        leads: core.leads(),
+        leads: core.is_leader(),
         has_leader: core.has_leader(),
         ready: readiness::all_passed(&checks),
         tree_size,
         checkpoint_size: core.disk.checkpoints.newest_size().get(),
         time: core.clock.seconds().get(),
-        plain_pages: core.plain_pages.clone(),
-        page_hosts: page_hosts(&certificate.current().hosts, &core.pages, &nodes),
+        plain_pages: core.http_origins.clone(),
+        page_hosts: page_hosts(&certificate.current().hosts, &core.page_origins, &nodes),
         nodes,
         rehearsal_directories: if rehearsal {
             directory_hashes(&core)

@@ -55,7 +55,7 @@ pub(super) async fn receipt(
         ReceiptLookup::Receipt(receipt) => {
             receipt_response(&core, receipt, Format::from_accept(&headers)).await
         }
-        ReceiptLookup::Pending => Ok(pending(leaf)),
+        ReceiptLookup::Pending => Ok(pending_response(leaf)),
         ReceiptLookup::Unknown => Err(Problem::not_found("this node has no such leaf")),
     }
 }
@@ -103,7 +103,7 @@ pub(super) struct Pending {
 }
 
 /// The response for a leaf that is recorded but not covered by a checkpoint yet. It must never look like a receipt.
-pub(super) fn pending(leaf: LeafRef) -> Response {
+pub(super) fn pending_response(leaf: LeafRef) -> Response {
     let pending = Pending {
         status: "recorded-not-receipted",
         index: leaf.index.get(),

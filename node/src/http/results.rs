@@ -17,7 +17,7 @@ use crate::cache_headers::PublishedHeaders;
 use crate::figures::contest_query::ChosenContest;
 use crate::figures::outlook::{self, QuestionFilter};
 use crate::figures::response_cache::ResponseCache;
-use crate::figures::snapshot::{self, published};
+use crate::figures::snapshot::{self, shared_json};
 use crate::figures::timeline_reader::TimelineReader;
 use crate::figures::{CACHED_SNAPSHOTS, Detail};
 use crate::front::access::Access;
@@ -72,12 +72,14 @@ pub(super) async fn results(
     };
     let visibility = visibility(&access, &query)?;
     let compute = CompressedJson::read(&core, contest, move |core, view| {
-        Ok(published(&snapshot::read(core, view, detail, visibility)?))
+        Ok(shared_json(&snapshot::read(
+            core, view, detail, visibility,
+        )?))
     });
     let size = core.applied_size().get();
     let key = (detail, visibility, contest);
     let newest = cache.results.get(key, size, MAX_AGE, compute);
-    let answer = newest.await?.answer(&headers);
+    let answer = newest.await?.respond(&headers);
     Ok((cache_headers.only_if(visibility == Shown::Released), answer).into_response())
 }
 
@@ -107,7 +109,7 @@ pub(super) async fn outlook(
     let size = core.applied_size().get();
     let key = (filter, visibility, contest);
     let newest = cache.outlook.get(key, size, MAX_AGE, compute);
-    let answer = newest.await?.answer(&headers);
+    let answer = newest.await?.respond(&headers);
     Ok((cache_headers.only_if(visibility == Shown::Released), answer).into_response())
 }
 
@@ -124,7 +126,7 @@ pub(super) async fn canvass(
     let compute = CompressedJson::read(&core, None, move |_, view| Canvass::read(view, visibility));
     let size = core.applied_size().get();
     let newest = cache.canvass.get(visibility, size, MAX_AGE, compute);
-    let answer = newest.await?.answer(&headers);
+    let answer = newest.await?.respond(&headers);
     Ok((cache_headers.only_if(visibility == Shown::Released), answer).into_response())
 }
 
@@ -145,7 +147,7 @@ pub(super) async fn timeline(
     };
     let size = core.applied_size().get();
     let newest = cache.timeline.get(contest, size, MAX_AGE, compute);
-    Ok((cache_headers, newest.await?.answer(&headers)).into_response())
+    Ok((cache_headers, newest.await?.respond(&headers)).into_response())
 }
 
 pub(super) fn visibility(

@@ -145,7 +145,7 @@ pub(super) async fn document(
     let compute = Arc::clone(&cache).compute(&core, &timeline, key);
     let size = core.applied_size().get();
     let newest = cache.documents.get(key, size, MAX_AGE, compute).await?;
-    Ok((published, newest.answer(&headers)).into_response())
+    Ok((published, newest.respond(&headers)).into_response())
 }
 
 /// `GET /v1/page/precinct/{unit}`

@@ -87,7 +87,7 @@ fn public_log() -> Vec<Route> {
 /// The results in every form.
 fn results() -> Vec<Route> {
     vec![
-        Route::get("/v1/results", PUBLIC_RESULTS.released(), results::results)
+        Route::get("/v1/results", PUBLIC_RESULTS.published_only(), results::results)
             .summary("The results of the night on each basis, by district, county and pool")
             .contest_query()
             .query(
@@ -98,7 +98,7 @@ fn results() -> Vec<Route> {
             .query("units", Flag, "true: also every unit that has reported")
             .query("unreleased", Flag, UNRELEASED)
             .json("ResultsSnapshot"),
-        Route::get("/v1/results/events", EVENTS.released(), events::results)
+        Route::get("/v1/results/events", EVENTS.published_only(), events::results)
             .summary(EVENTS_SUMMARY)
             .contest_query()
             .query("unreleased", Flag, UNRELEASED)
@@ -117,7 +117,7 @@ fn results() -> Vec<Route> {
             .summary("The state of every unit's paper, and whether unchecked units could change an outcome")
             .query("unreleased", Flag, UNRELEASED)
             .json("Canvass"),
-        Route::get("/v1/timeline", PUBLIC_RESULTS.released(), results::timeline)
+        Route::get("/v1/timeline", PUBLIC_RESULTS.published_only(), results::timeline)
             .summary(
                 "The course of the night: reported units by time, and changes of recorded figures",
             )
@@ -150,10 +150,14 @@ fn results_page() -> Vec<Route> {
     let document = |path, document| {
         let handler =
             move |NamedContest(contest), state| results_page::document(document, contest, state);
-        Route::get(path, PUBLIC_RESULTS.released(), handler).query("contest", Text, PAGE_CONTEST)
+        Route::get(path, PUBLIC_RESULTS.published_only(), handler).query(
+            "contest",
+            Text,
+            PAGE_CONTEST,
+        )
     };
     vec![
-        Route::get("/v1/contests", PUBLIC_RESULTS.released(), |state| {
+        Route::get("/v1/contests", PUBLIC_RESULTS.published_only(), |state| {
             results_page::document(Document::Contests, None, state)
         })
         .summary("The contests of the election, each with its precincts and its leader by the published figures")
@@ -161,7 +165,7 @@ fn results_page() -> Vec<Route> {
         document("/v1/page/totals", Document::Totals)
             .summary("For the results page: the published totals, and how many precincts are in")
             .json("PageTotals"),
-        Route::get("/v1/page/events", EVENTS.released(), events::page)
+        Route::get("/v1/page/events", EVENTS.published_only(), events::page)
             .summary("For the results page: the totals as server-sent events")
             .query("contest", Text, PAGE_CONTEST)
             .returns(&[200], "text/event-stream", Text),
@@ -182,7 +186,7 @@ fn results_page() -> Vec<Route> {
             .json("PagePrecincts"),
         Route::get(
             "/v1/page/precinct/{unit}",
-            PUBLIC_RESULTS.released(),
+            PUBLIC_RESULTS.published_only(),
             results_page::precinct,
         )
         .summary("For the results page: one unit, with its sheet if it is published")

@@ -68,7 +68,7 @@ pub(super) async fn page(State(core): State<Arc<Core>>, uri: Uri, request: Heade
         let kind = [(header::CONTENT_TYPE, media_type(path))];
         return (StatusCode::NOT_FOUND, kind, message).into_response();
     };
-    let policy = is_page(path).then(|| content_policy(&core.api_addresses(), &core.plain_pages));
+    let policy = is_page(path).then(|| content_policy(&core.api_addresses(), &core.http_origins));
     let response = file_response(path, file, policy.as_deref(), &request);
     let Some(policy) = policy else {
         return response;
@@ -118,7 +118,7 @@ fn file_response(
         cache_control,
         content_type: media_type(path),
     };
-    tagged.answer(request, || {
+    tagged.respond(request, || {
         let mut compressed = ENCODINGS.iter().filter_map(|(encoding, suffix)| {
             let compressed = accepts_encoding(request, encoding)
                 .then(|| PageFiles::get(&format!("{path}{suffix}")));

@@ -41,11 +41,11 @@ pub(super) async fn submit(
     let Answer { outcome, receipt } =
         submission::submit(&core, &caller, note, DEFAULT_WAIT).await?;
     let mut response = match (&outcome, receipt) {
-        (Outcome::Refused { refusal, head }, _) => refused(refusal, *head),
+        (Outcome::Refused { refusal, head }, _) => refusal_response(refusal, *head),
         (Outcome::Recorded { .. }, Some(receipt)) => {
             receipts::receipt_response(&core, receipt, Format::from_accept(&headers)).await?
         }
-        (Outcome::Recorded { leaf, .. }, None) => receipts::pending(*leaf),
+        (Outcome::Recorded { leaf, .. }, None) => receipts::pending_response(*leaf),
     };
     let effect = HeaderValue::from_static(outcome.name());
     response.headers_mut().insert(EFFECT_HEADER, effect);
@@ -65,7 +65,7 @@ pub(super) struct NoteRefusal {
     head: Option<HeadJson>,
 }
 
-fn refused(refusal: &Refusal, head: Option<Head>) -> Response {
+fn refusal_response(refusal: &Refusal, head: Option<Head>) -> Response {
     let refused = NoteRefusal {
         status: "refused",
         code: refusal.code(),
@@ -93,7 +93,7 @@ impl From<RecordError> for Problem {
             RecordError::Unavailable { leader, .. } => {
                 Self::unavailable(message).with_leader(leader)
             }
-            RecordError::Retired => Self::new(StatusCode::GONE, error.to_string()),
+            RecordError::LogReplaced => Self::new(StatusCode::GONE, error.to_string()),
             RecordError::Stopped(_) => Self::internal(message),
         }
     }
@@ -111,7 +111,7 @@ mod tests {
             hash,
             seq: 2,
         };
-        let answer = refused(&Refusal::Stale, Some(head));
+        let answer = refusal_response(&Refusal::Stale, Some(head));
         assert_eq!(answer.status(), StatusCode::CONFLICT);
         let body = axum::body::to_bytes(answer.into_body(), 10_000).await;
         let said: serde_json::Value = serde_json::from_slice(&body.unwrap()).unwrap();

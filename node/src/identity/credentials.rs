@@ -14,7 +14,7 @@ use crate::StartError;
 use crate::config::{Api, Peers};
 use crate::identity::tls::{self, PeerCredentials, PeerName, TlsIdentity};
 use crate::process::clock::Clock;
-use crate::process::secrets::Exposure;
+use crate::process::secrets::ExposurePolicy;
 use crate::process::tasks::every;
 use crate::process::{blocking, lock};
 
@@ -65,7 +65,7 @@ impl Credentials {
         transport: Arc<GrpcTransport>,
         clock: Arc<dyn Clock>,
         metrics: Arc<Metrics>,
-        exposure: Exposure,
+        exposure: ExposurePolicy,
     ) -> Result<Self, StartError> {
         let (api_certificate, api_expires) = tls::load_api(&api, exposure)?;
         let expiry = &metrics.certificate_expiry;
@@ -116,14 +116,14 @@ impl Credentials {
     }
 
     fn reload_api(&self) -> Result<u64, StartError> {
-        let (certificate, expires) = tls::load_api(&self.api, Exposure::Warn)?;
+        let (certificate, expires) = tls::load_api(&self.api, ExposurePolicy::Warn)?;
         self.check_not_expired(expires, &self.api.certificate)?;
         self.api_identity.replace(certificate);
         Ok(expires)
     }
 
     fn reload_peers(&self) -> Result<u64, StartError> {
-        let credentials = PeerCredentials::load(&self.peers, Exposure::Warn)?;
+        let credentials = PeerCredentials::load(&self.peers, ExposurePolicy::Warn)?;
         if credentials.name != self.name {
             let PeerName { election, ordinal } = &credentials.name;
             let reason = format!("is that of node {ordinal} of `{election}`, not this one's");

@@ -15,7 +15,7 @@ use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use crate::config::{Api, Peers};
-use crate::process::secrets::Exposure;
+use crate::process::secrets::ExposurePolicy;
 use crate::process::start_error::StartError;
 
 /// The node that a certificate between nodes names: `tally://<election>/node/<ordinal>`.
@@ -69,7 +69,7 @@ pub(crate) struct PeerCredentials {
 /// The public listener's certificate with its key, and when it expires, in Unix seconds.
 pub(crate) fn load_api(
     config: &Api,
-    exposure: Exposure,
+    exposure: ExposurePolicy,
 ) -> Result<(ActiveCertificate, u64), StartError> {
     let unusable = |file, reason: String| StartError::credential("api certificate", file, &reason);
     let chain = read_chain(&config.certificate, "api certificate")?;
@@ -88,7 +88,7 @@ pub(crate) fn load_api(
 }
 
 impl PeerCredentials {
-    pub(crate) fn load(config: &Peers, exposure: Exposure) -> Result<Self, StartError> {
+    pub(crate) fn load(config: &Peers, exposure: ExposurePolicy) -> Result<Self, StartError> {
         let read = |file: &Path| {
             let read = std::fs::read(file);
             read.map_err(|error| StartError::credential("peer credential", file, &error))

@@ -10,7 +10,7 @@ use telemetry::{Level, Standing, WorkQueue};
 use crate::figures::embargo;
 use crate::figures::progress::Progress;
 use crate::headquarters::work;
-use crate::operations::readiness::{self, Readiness};
+use crate::operations::readiness::{self, Verdict};
 use crate::{Core, ReadFor};
 
 /// A voter that has not answered the leader for this long does not count as present. The time allows for several
@@ -37,7 +37,7 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     let pending_since = core.timestamp(observe_receipts(core));
     metrics.receipts_pending_since.set(pending_since);
     metrics.clock.set(core.clock.seconds().get());
-    let published = core.observed().published;
+    let published = core.observed().last_checkpoint_at;
     let age = published.map(|at| core.uptime().saturating_sub(at));
     metrics.checkpoint_age.set(age.unwrap_or_default());
     let is_stopped = core.disk.cosigner.stopped().is_some();
@@ -45,7 +45,7 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     let checks = readiness::checks(core);
     metrics.ready.set(u64::from(readiness::all_passed(&checks)));
     for check in checks {
-        let failed = check.verdict != Readiness::Passed;
+        let failed = check.verdict != Verdict::Passed;
         metrics.check_failed.set(check.name, u64::from(failed));
     }
     measure_units(core).await;
@@ -95,7 +95,7 @@ async fn measure_queues(core: &Arc<Core>) {
     let Ok(waiting) = reading.await else {
         return;
     };
-    let silent = waiting.mailbox_silent.unwrap_or_default();
+    let silent = waiting.mailbox_idle_seconds.unwrap_or_default();
     core.metrics.mailbox_silent.set(silent);
     for queue in waiting.queues {
         let label = match queue.queue {
@@ -144,7 +144,7 @@ async fn measure_units(core: &Arc<Core>) {
 fn observe_receipts(core: &Core) -> Option<Duration> {
     let (applied, published) = (core.applied_size(), core.disk.checkpoints.newest_size());
     let mut observed = core.observed();
-    let receipts = &mut observed.receipts;
+    let receipts = &mut observed.unreceipted;
     receipts.update(applied.get(), published.get(), core.uptime())
 }
 
@@ -217,8 +217,8 @@ fn quorum_margin(
     is_reached: impl Fn(u64) -> bool,
 ) -> i64 {
     let voters = status.members.voters.len();
-    let signed = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
-    let beyond_majority = |present| signed(present).saturating_sub(signed(voters / 2 + 1));
+    let to_signed = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
+    let beyond_majority = |present| to_signed(present).saturating_sub(to_signed(voters / 2 + 1));
     if status.role != Role::Leader {
         return reachable.map_or(-1, |reachable| beyond_majority(reachable).max(0));
     }

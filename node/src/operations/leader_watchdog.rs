@@ -21,10 +21,10 @@ impl Receipts for NodeReceipts<'_> {
     }
 
     fn can_lead(&self) -> bool {
-        step_down::obstacle(self.0).is_none()
+        step_down::reason_not_to_lead(self.0).is_none()
     }
 
     async fn test_leader(&self) -> bool {
-        submission::record_test(self.0).await.is_ok() && barrier::wait(self.0).await.is_ok()
+        submission::record_test_entry(self.0).await.is_ok() && barrier::wait(self.0).await.is_ok()
     }
 }

@@ -22,7 +22,7 @@ use tokio::time::timeout;
 
 use crate::Core;
 use crate::config::Operations;
-use crate::process::secrets::Exposure;
+use crate::process::secrets::ExposurePolicy;
 use crate::process::start_error::StartError;
 
 /// The content type of the Prometheus text format.
@@ -40,7 +40,7 @@ impl MetricsToken {
     /// Reads the configured token file.
     pub(crate) fn load(
         config: &Operations,
-        exposure: Exposure,
+        exposure: ExposurePolicy,
     ) -> Result<Option<Self>, StartError> {
         let Some(file) = &config.token_file else {
             return Ok(None);

@@ -45,9 +45,9 @@ pub(crate) struct Observations {
     /// The highest level that all nodes support, and since when.
     common_level: (RuleLevel, Duration),
     /// When this run received the newest checkpoint.
-    pub(crate) published: Option<Duration>,
+    pub(crate) last_checkpoint_at: Option<Duration>,
     /// Reports that wait for their receipts.
-    pub(crate) receipts: Backlog,
+    pub(crate) unreceipted: Backlog,
     /// Log entries that wait for a majority.
     pub(crate) uncommitted: Backlog,
     /// Log entries that wait for this node's disk.
@@ -57,7 +57,7 @@ pub(crate) struct Observations {
     /// Whether files that the next start needs were deleted.
     pub(crate) has_deleted_files: bool,
     /// When a further precinct last reported.
-    pub(crate) progress: LastChange,
+    pub(crate) last_progress: LastChange,
     /// The outside witnesses, by their ids.
     pub(crate) witnesses: BTreeMap<String, Witness>,
 }

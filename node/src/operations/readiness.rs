@@ -38,12 +38,12 @@ const SLOW_FLUSH: Duration = Duration::from_millis(500);
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ReadinessCheck {
     pub(crate) name: NodeCheck,
-    pub(crate) verdict: Readiness,
+    pub(crate) verdict: Verdict,
 }
 
 /// The result of a check.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Readiness {
+pub(crate) enum Verdict {
     /// Nothing is wrong.
     Passed,
     /// The node works, but an operator should look at the problem.
@@ -56,21 +56,21 @@ impl ReadinessCheck {
     /// The problem that keeps the node from being ready, with the check's name.
     pub(crate) fn problem(&self) -> Option<String> {
         match &self.verdict {
-            Readiness::Failed(_, why) => Some(format!("{}: {why}", self.name.as_str())),
-            Readiness::Passed | Readiness::Warning(..) => None,
+            Verdict::Failed(_, why) => Some(format!("{}: {why}", self.name.as_str())),
+            Verdict::Passed | Verdict::Warning(..) => None,
         }
     }
 
     /// A problem that does not affect readiness, with the check's name.
     pub(crate) fn warning(&self) -> Option<String> {
         match &self.verdict {
-            Readiness::Warning(_, why) => Some(format!("{}: {why}", self.name.as_str())),
-            Readiness::Passed | Readiness::Failed(..) => None,
+            Verdict::Warning(_, why) => Some(format!("{}: {why}", self.name.as_str())),
+            Verdict::Passed | Verdict::Failed(..) => None,
         }
     }
 }
 
-impl Readiness {
+impl Verdict {
     /// The cause, the severity and the sentence; `None` if the check has passed.
     pub(crate) fn fault(&self) -> Option<(Cause, Severity, &str)> {
         match self {
@@ -105,7 +105,7 @@ pub(crate) async fn refresh(core: &Arc<Core>) -> Vec<ReadinessCheck> {
 /// shortly after a change of leader, the problem may already be gone.
 pub(crate) async fn current(core: &Arc<Core>) -> Vec<ReadinessCheck> {
     let checks = checks(core);
-    if all_passed(&checks) || !core.initialized() {
+    if all_passed(&checks) || !core.is_initialized() {
         return checks;
     }
     refresh(core).await
@@ -116,15 +116,15 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
     let status = core.replica.status();
     let initialized = !status.members.nodes.is_empty();
     let check = |name, verdict| ReadinessCheck { name, verdict };
-    let is_stopping = core.draining.is_cancelled();
-    let running = Readiness::failed_if(is_stopping, Cause::Stopping, "shutting down");
+    let is_stopping = core.shutdown.is_cancelled();
+    let running = Verdict::failed_if(is_stopping, Cause::Stopping, "shutting down");
     let lost_directory = core.lost_directory.load(Ordering::Relaxed);
     let directory = check_initialized(initialized, lost_directory, &core.whoami.id);
     let lacks_vote = initialized && !status.members.voters.contains(&status.ordinal);
-    let member = Readiness::failed_if(lacks_vote, Cause::NoVote, "no vote");
+    let member = Verdict::failed_if(lacks_vote, Cause::NoVote, "no vote");
     let links = links::check(&core.replica.links(), &status);
     let why = "this log was replaced by a recovery and continues under another origin";
-    let log = Readiness::failed_if(core.disk.retired.is_retired(), Cause::LogReplaced, why);
+    let log = Verdict::failed_if(core.disk.retirement.is_retired(), Cause::LogReplaced, why);
     vec![
         check(NodeCheck::Running, running),
         check(NodeCheck::TakingSubmissions, check_intake(core)),
@@ -170,62 +170,62 @@ pub(crate) fn report(checks: &[ReadinessCheck]) -> String {
     let line = |check: &ReadinessCheck| {
         let name = check.name.as_str();
         match &check.verdict {
-            Readiness::Passed => format!("[+]{name} ok\n"),
-            Readiness::Warning(_, why) => format!("[!]{name} warning: {why}\n"),
-            Readiness::Failed(_, why) => format!("[-]{name} failed: {why}\n"),
+            Verdict::Passed => format!("[+]{name} ok\n"),
+            Verdict::Warning(_, why) => format!("[!]{name} warning: {why}\n"),
+            Verdict::Failed(_, why) => format!("[-]{name} failed: {why}\n"),
         }
     };
     checks.iter().map(line).collect()
 }
 
-fn check_intake(core: &Core) -> Readiness {
-    if core.refill.is_closed() {
+fn check_intake(core: &Core) -> Verdict {
+    if core.recovery_gate.is_closed() {
         let why = "takes only lost reports until `tally recover start` has ended; if it was interrupted, run it again";
-        return Readiness::Failed(Cause::Refilling, why.to_owned());
+        return Verdict::Failed(Cause::Refilling, why.to_owned());
     }
-    let is_drained = core.admission.draining() && !core.draining.is_cancelled();
-    Readiness::failed_if(is_drained, Cause::Drained, "drained by an administrator")
+    let is_drained = core.admission.is_draining() && !core.shutdown.is_cancelled();
+    Verdict::failed_if(is_drained, Cause::Drained, "drained by an administrator")
 }
 
 /// A node without a log is new or has lost its data directory. If it lost the directory, the other members still expect
 /// the earlier one.
-fn check_initialized(initialized: bool, lost_directory: bool, id: &str) -> Readiness {
+fn check_initialized(initialized: bool, lost_directory: bool, id: &str) -> Verdict {
     if initialized {
-        return Readiness::Passed;
+        return Verdict::Passed;
     }
     if !lost_directory {
         let why = "waits for `tally cluster init`";
-        return Readiness::Failed(Cause::AwaitsInit, why.to_owned());
+        return Verdict::Failed(Cause::AwaitsInit, why.to_owned());
     }
     let why = format!(
         "this node has lost its data directory and must be replaced: `tally cluster replace {id} --by SPARE`"
     );
-    Readiness::Failed(Cause::DirectoryLost, why)
+    Verdict::Failed(Cause::DirectoryLost, why)
 }
 
 /// A node with a full, slow or stalled disk still serves reads, so it stays ready.
-fn check_store(core: &Core) -> Readiness {
+fn check_store(core: &Core) -> Verdict {
     let (stall, flush) = (core.disk_stall(), core.replica.flush_time());
     if core.observed().has_deleted_files {
         let why = "files were deleted, so the node cannot start again; do not restart it, but save a backup and replace it";
-        Readiness::Failed(Cause::FilesDeleted, why.to_owned())
+        Verdict::Failed(Cause::FilesDeleted, why.to_owned())
     } else if core.disk.log.stopped().is_some() {
-        Readiness::Failed(Cause::DiskFailed, "the disk failed".to_owned())
+        Verdict::Failed(Cause::DiskFailed, "the disk failed".to_owned())
     } else if core.admission.is_disk_full() {
         let why = "the disk is nearly full; reports are refused";
-        Readiness::Warning(Cause::DiskFull, why.to_owned())
+        Verdict::Warning(Cause::DiskFull, why.to_owned())
     } else if stall >= STALL_LIMIT {
         let why = format!("the disk has finished no write for {} s", stall.as_secs());
-        Readiness::Warning(Cause::DiskStalled, why)
+        Verdict::Warning(Cause::DiskStalled, why)
     } else if flush >= SLOW_FLUSH {
         let why = format!("the disk takes {} ms for a flush", flush.as_millis());
-        Readiness::Warning(Cause::DiskSlow, why)
+        Verdict::Warning(Cause::DiskSlow, why)
     } else {
-        Readiness::Passed
+        Verdict::Passed
     }
 }
 
-fn check_caught_up(core: &Core, status: &ReplicaStatus) -> Readiness {
+fn check_caught_up(core: &Core, status: &ReplicaStatus) -> Verdict {
     let applied = status.applied.unwrap_or_default();
     let observed = core.observed();
     let committed = status.committed.unwrap_or(0).max(observed.committed());
@@ -234,84 +234,84 @@ fn check_caught_up(core: &Core, status: &ReplicaStatus) -> Readiness {
     check_lag(committed.saturating_sub(applied), stuck)
 }
 
-fn check_lag(entries: u64, stuck: bool) -> Readiness {
+fn check_lag(entries: u64, stuck: bool) -> Verdict {
     let is_behind = entries > MAX_LAG || (stuck && entries > 0);
     let why = format!("{entries} entries behind the leader");
-    Readiness::failed_if(is_behind, Cause::Behind, &why)
+    Verdict::failed_if(is_behind, Cause::Behind, &why)
 }
 
 /// Whether this node signs the trees that cosigning rounds send it.
-fn check_cosigning(core: &Core) -> Readiness {
+fn check_cosigning(core: &Core) -> Verdict {
     if let Some(stop) = core.disk.cosigner.stopped() {
-        return Readiness::Failed(Cause::CosigningStopped, stop.reason);
+        return Verdict::Failed(Cause::CosigningStopped, stop.reason);
     }
     // If the state cannot be read, the node ends anyway; this check does not report it.
     if let Ok(Some(active)) = core.active_manifest_now()
-        && core.agreement(active.nodes().len()) != Stand::Sound
+        && core.state_agreement(active.nodes().len()) != Stand::Sound
     {
         let why = "another node has another tree or state, and no majority agrees with this node; see its log";
-        return Readiness::Failed(Cause::StateDisputed, why.to_owned());
+        return Verdict::Failed(Cause::StateDisputed, why.to_owned());
     }
     if ClockLead::measure(core).blocks_cosigning() {
         let why = "signs nothing while its clock leads the others'";
-        return Readiness::Failed(Cause::ClockAhead, why.to_owned());
+        return Verdict::Failed(Cause::ClockAhead, why.to_owned());
     }
     let refusal_streak = core.observed().refusal_streak();
-    refusal_streak.map_or(Readiness::Passed, |(reason, duration)| {
+    refusal_streak.map_or(Verdict::Passed, |(reason, duration)| {
         check_refusals(reason, duration.as_secs())
     })
 }
 
 /// Judges a node that has signed nothing in cosigning rounds for `seconds`.
-fn check_refusals(reason: Refusal, seconds: u64) -> Readiness {
+fn check_refusals(reason: Refusal, seconds: u64) -> Verdict {
     let message = |why| format!("has signed nothing for {seconds} s: {why}");
     match reason {
         // A busy node must not lose its traffic to others that are as busy.
-        Refusal::Unspecified | Refusal::NotYet | Refusal::Behind => Readiness::Warning(
+        Refusal::Unspecified | Refusal::NotYet | Refusal::Behind => Verdict::Warning(
             Cause::SignsLate,
             message("the entries reach its disk too late to sign them in time"),
         ),
-        Refusal::Mismatch => Readiness::Failed(
+        Refusal::Mismatch => Verdict::Failed(
             Cause::OtherRoot,
             message("its root differs from the one that it should sign"),
         ),
-        Refusal::Rewrite => Readiness::Failed(
+        Refusal::Rewrite => Verdict::Failed(
             Cause::CosigningStopped,
             message("its tree no longer begins with what it signed"),
         ),
         // The caller has found that the clock is right again, so the next request is signed.
-        Refusal::Clock => Readiness::Passed,
-        Refusal::Stopped => Readiness::Failed(Cause::CosigningStopped, message("it has stopped")),
+        Refusal::Clock => Verdict::Passed,
+        Refusal::Stopped => Verdict::Failed(Cause::CosigningStopped, message("it has stopped")),
     }
 }
 
 /// A node is ready only after another member has told it which builds may take part.
-fn check_build(core: &Core, status: &ReplicaStatus) -> Readiness {
-    let (freeze, build) = (&core.disk.freeze, crate::build());
-    if freeze.check_build(build).is_err() {
-        let allowed = freeze.allowed().join(" and ");
+fn check_build(core: &Core, status: &ReplicaStatus) -> Verdict {
+    let (builds, build) = (&core.disk.allowed_builds, crate::build());
+    if builds.check_build(build).is_err() {
+        let allowed = builds.names().join(" and ");
         let why = format!(
             "the cluster is frozen at {allowed}, and this is {build}: the node keeps running but cannot start again"
         );
-        return Readiness::Warning(Cause::BuildExcluded, why);
+        return Verdict::Warning(Cause::BuildExcluded, why);
     }
-    let is_unconfirmed = status.members.nodes.len() > 1 && !freeze.is_synced();
+    let is_unconfirmed = status.members.nodes.len() > 1 && !builds.is_synced();
     let why = "no other node has reported yet which builds may take part";
-    Readiness::failed_if(is_unconfirmed, Cause::BuildUnconfirmed, why)
+    Verdict::failed_if(is_unconfirmed, Cause::BuildUnconfirmed, why)
 }
 
-fn check_address(core: &Core, status: &ReplicaStatus) -> Readiness {
+fn check_address(core: &Core, status: &ReplicaStatus) -> Verdict {
     // If it leads nevertheless, no other node can, and it is the only one that records.
-    let is_recording = core.leads() && core.has_leader();
+    let is_recording = core.is_leader() && core.has_leader();
     let is_unreachable = !is_recording && core.observed().is_unreachable(core.uptime());
     let member = status.members.nodes.get(&status.ordinal);
-    member.map_or(Readiness::Passed, |member| {
+    member.map_or(Verdict::Passed, |member| {
         compare_addresses(&core.whoami, member, is_unreachable)
     })
 }
 
 /// Other nodes and clients use the address in the member list, whatever this node's configuration says.
-fn compare_addresses(whoami: &Whoami, member: &PeerNode, is_unreachable: bool) -> Readiness {
+fn compare_addresses(whoami: &Whoami, member: &PeerNode, is_unreachable: bool) -> Verdict {
     let peers = (whoami.peer_address.as_str(), member.peer_address.as_str());
     let api = (whoami.api_address.as_str(), member.api_address.as_str());
     let moved = [("peers", peers), ("api", api)].into_iter();
@@ -323,12 +323,12 @@ fn compare_addresses(whoami: &Whoami, member: &PeerNode, is_unreachable: bool) -
         .collect();
     let moved = moved.join("; ");
     match (moved.is_empty(), is_unreachable) {
-        (true, false) => Readiness::Passed,
-        (false, false) => Readiness::Warning(
+        (true, false) => Verdict::Passed,
+        (false, false) => Verdict::Warning(
             Cause::AddressChanged,
             format!("{moved}; start it there, or replace it"),
         ),
-        (true, true) => Readiness::Failed(
+        (true, true) => Verdict::Failed(
             Cause::Unreachable,
             format!(
                 "the other nodes answer this one and do not reach it at {}; check `peers.listen` and \
@@ -336,7 +336,7 @@ fn compare_addresses(whoami: &Whoami, member: &PeerNode, is_unreachable: bool) -
                 member.peer_address
             ),
         ),
-        (false, true) => Readiness::Failed(
+        (false, true) => Verdict::Failed(
             Cause::AddressChanged,
             format!("{moved}; the others do not reach it: start it there, or replace it"),
         ),
@@ -351,17 +351,17 @@ pub(crate) fn first_expiry(core: &Core) -> Option<u64> {
 }
 
 /// Only warns, because open connections still work, and may be the only ones that give receipts.
-fn check_expiry(core: &Core) -> Readiness {
+fn check_expiry(core: &Core) -> Verdict {
     if first_expiry(core).is_none_or(|expires| expires >= core.now_seconds()) {
-        return Readiness::Passed;
+        return Verdict::Passed;
     }
     let why =
         "a certificate has expired, so new connections fail; renew it with `tally node renew`";
-    Readiness::Warning(Cause::CertificateExpired, why.to_owned())
+    Verdict::Warning(Cause::CertificateExpired, why.to_owned())
 }
 
 /// Fails while entries wait and none is committed. Under load some always wait.
-fn check_commits(core: &Core, status: &ReplicaStatus) -> Readiness {
+fn check_commits(core: &Core, status: &ReplicaStatus) -> Verdict {
     let (logged, now) = (status.last_log.unwrap_or_default(), core.uptime());
     let mut observed = core.observed();
     let committed = status.committed.unwrap_or(0).max(observed.committed());
@@ -371,15 +371,15 @@ fn check_commits(core: &Core, status: &ReplicaStatus) -> Readiness {
     let why = format!(
         "{waiting} entries wait, and no majority has stored one for {seconds} s; check the other nodes' disks and links"
     );
-    Readiness::failed_if(waited >= STALL_LIMIT, Cause::Uncommitted, &why)
+    Verdict::failed_if(waited >= STALL_LIMIT, Cause::Uncommitted, &why)
 }
 
 /// Warns about recorded reports that get no receipt. The node continues to accept others.
-fn check_receipts(core: &Core) -> Readiness {
-    let since = core.observed().receipts.since();
+fn check_receipts(core: &Core) -> Verdict {
+    let since = core.observed().unreceipted.since();
     let waited = since.map_or(Duration::ZERO, |since| core.uptime().saturating_sub(since));
     if waited <= MAX_RECEIPT_WAIT {
-        return Readiness::Passed;
+        return Verdict::Passed;
     }
     let published = core.disk.checkpoints.newest_size().get();
     let waiting = core.applied_size().get().saturating_sub(published);
@@ -387,10 +387,10 @@ fn check_receipts(core: &Core) -> Readiness {
     let why = format!(
         "{waiting} recorded reports have waited {seconds} s for a majority of cosignatures"
     );
-    Readiness::Warning(Cause::ReceiptsPending, why)
+    Verdict::Warning(Cause::ReceiptsPending, why)
 }
 
-fn check_leader(core: &Core, status: &ReplicaStatus) -> Readiness {
+fn check_leader(core: &Core, status: &ReplicaStatus) -> Verdict {
     let now = core.uptime();
     let observed = core.observed();
     let leader = match status.leader {
@@ -414,29 +414,27 @@ enum LeaderStatus {
     Proven,
 }
 
-fn check_leader_status(leader: LeaderStatus, present: usize, voters: usize) -> Readiness {
+fn check_leader_status(leader: LeaderStatus, present: usize, voters: usize) -> Verdict {
     let without_majority = voters > 0 && present <= voters / 2;
     match leader {
-        LeaderStatus::Proven => Readiness::Passed,
-        LeaderStatus::Unknown | LeaderStatus::Silent if without_majority => Readiness::Failed(
+        LeaderStatus::Proven => Verdict::Passed,
+        LeaderStatus::Unknown | LeaderStatus::Silent if without_majority => Verdict::Failed(
             Cause::NoMajority,
             format!("no majority: nothing can be recorded; {present} of {voters} nodes respond"),
         ),
-        LeaderStatus::Unknown => {
-            Readiness::Failed(Cause::NoLeader, "no leader is known".to_owned())
-        }
-        LeaderStatus::Silent => Readiness::Failed(
+        LeaderStatus::Unknown => Verdict::Failed(Cause::NoLeader, "no leader is known".to_owned()),
+        LeaderStatus::Silent => Verdict::Failed(
             Cause::NoLeader,
             "no leader has shown lately that it leads".to_owned(),
         ),
     }
 }
 
-fn check_read(core: &Core) -> Readiness {
+fn check_read(core: &Core) -> Verdict {
     let observed = core.observed();
     let unconfirmed = observed.unconfirmed();
-    unconfirmed.map_or(Readiness::Passed, |why| {
-        Readiness::Failed(Cause::Unconfirmed, why.to_owned())
+    unconfirmed.map_or(Verdict::Passed, |why| {
+        Verdict::Failed(Cause::Unconfirmed, why.to_owned())
     })
 }
 
@@ -448,16 +446,16 @@ mod tests {
     use super::*;
     use crate::config::HostPort;
 
-    fn failed(cause: Cause, why: &str) -> Readiness {
-        Readiness::Failed(cause, why.to_owned())
+    fn failed(cause: Cause, why: &str) -> Verdict {
+        Verdict::Failed(cause, why.to_owned())
     }
 
     #[test]
     fn the_report_names_what_failed_and_why() {
         let check = |name, verdict| ReadinessCheck { name, verdict };
-        let warning = Readiness::Warning(Cause::ClockDiffers, "3600 s behind".to_owned());
+        let warning = Verdict::Warning(Cause::ClockDiffers, "3600 s behind".to_owned());
         let mut checks = vec![
-            check(NodeCheck::Store, Readiness::Passed),
+            check(NodeCheck::Store, Verdict::Passed),
             check(NodeCheck::Clock, warning),
         ];
         assert!(all_passed(&checks));
@@ -477,7 +475,7 @@ mod tests {
     fn without_a_majority_nobody_is_called_leader() {
         let nothing = "no majority: nothing can be recorded; 1 of 3 nodes respond";
         for (leader, present, verdict) in [
-            (LeaderStatus::Proven, 2, Readiness::Passed),
+            (LeaderStatus::Proven, 2, Verdict::Passed),
             (LeaderStatus::Silent, 1, failed(Cause::NoMajority, nothing)),
             (LeaderStatus::Unknown, 1, failed(Cause::NoMajority, nothing)),
             (
@@ -501,22 +499,22 @@ mod tests {
 
     #[test]
     fn a_node_that_lost_its_directory_is_not_told_to_begin() {
-        assert_eq!(check_initialized(true, false, "n3"), Readiness::Passed);
+        assert_eq!(check_initialized(true, false, "n3"), Verdict::Passed);
         assert_eq!(
             check_initialized(false, false, "n3"),
             failed(Cause::AwaitsInit, "waits for `tally cluster init`")
         );
         let lost = check_initialized(false, true, "n3");
         assert!(
-            matches!(&lost, Readiness::Failed(_, why) if why.contains("`tally cluster replace n3 --by SPARE`")),
+            matches!(&lost, Verdict::Failed(_, why) if why.contains("`tally cluster replace n3 --by SPARE`")),
             "{lost:?}"
         );
     }
 
     #[test]
     fn a_node_is_behind_when_entries_do_not_arrive() {
-        assert_eq!(check_lag(1_000, false), Readiness::Passed);
-        assert_eq!(check_lag(0, true), Readiness::Passed);
+        assert_eq!(check_lag(1_000, false), Verdict::Passed);
+        assert_eq!(check_lag(0, true), Verdict::Passed);
         assert_eq!(
             check_lag(1, true),
             failed(Cause::Behind, "1 entries behind the leader")
@@ -531,13 +529,13 @@ mod tests {
     fn a_slow_disk_takes_no_traffic_away() {
         assert!(matches!(
             check_refusals(Refusal::NotYet, 6),
-            Readiness::Warning(..)
+            Verdict::Warning(..)
         ));
         assert!(matches!(
             check_refusals(Refusal::Mismatch, 6),
-            Readiness::Failed(..)
+            Verdict::Failed(..)
         ));
-        assert_eq!(check_refusals(Refusal::Clock, 6), Readiness::Passed);
+        assert_eq!(check_refusals(Refusal::Clock, 6), Verdict::Passed);
     }
 
     #[test]
@@ -560,22 +558,22 @@ mod tests {
         };
         assert_eq!(
             compare_addresses(&own(7_121), &member, false),
-            Readiness::Passed
+            Verdict::Passed
         );
         let moved = "`peers.advertise` is 127.0.0.1:9121, but the member list has 127.0.0.1:7121";
         let verdict = compare_addresses(&own(9_121), &member, false);
         assert!(
-            matches!(&verdict, Readiness::Warning(_, why) if why.starts_with(moved)),
+            matches!(&verdict, Verdict::Warning(_, why) if why.starts_with(moved)),
             "{verdict:?}"
         );
         let verdict = compare_addresses(&own(9_121), &member, true);
         assert!(
-            matches!(&verdict, Readiness::Failed(_, why) if why.starts_with(moved)),
+            matches!(&verdict, Verdict::Failed(_, why) if why.starts_with(moved)),
             "{verdict:?}"
         );
         let verdict = compare_addresses(&own(7_121), &member, true);
         assert!(
-            matches!(&verdict, Readiness::Failed(_, why) if why.contains("do not reach it at 127.0.0.1:7121")),
+            matches!(&verdict, Verdict::Failed(_, why) if why.contains("do not reach it at 127.0.0.1:7121")),
             "{verdict:?}"
         );
     }

@@ -30,7 +30,7 @@ const RETRY_PAUSE: Duration = Duration::from_millis(50);
 
 /// The result of a test.
 #[derive(Debug, Clone)]
-pub(crate) struct PathTest {
+pub(crate) struct SelfTestResult {
     /// The step that did not end in time, with its sentence.
     pub(crate) fault: Option<(Cause, &'static str)>,
     /// The members to which no new connection could be opened, with the reason.
@@ -40,13 +40,13 @@ pub(crate) struct PathTest {
 
 /// Runs one test at a time.
 #[derive(Debug)]
-pub(crate) struct PathTests {
-    last: Mutex<(Option<Instant>, Option<PathTest>)>,
+pub(crate) struct SelfTester {
+    last: Mutex<(Option<Instant>, Option<SelfTestResult>)>,
     /// A disk that hangs keeps only one thread.
     disk: DiskPermits,
 }
 
-impl Default for PathTests {
+impl Default for SelfTester {
     fn default() -> Self {
         Self {
             last: Mutex::default(),
@@ -57,7 +57,10 @@ impl Default for PathTests {
 
 /// The result of a test that ends after this call, or that has passed within `max_age`. `None` if this node has no
 /// part in receipts.
-pub(crate) fn newest(core: &Arc<Core>, max_age: Duration) -> BoxFuture<'_, Option<PathTest>> {
+pub(crate) fn recent_result(
+    core: &Arc<Core>,
+    max_age: Duration,
+) -> BoxFuture<'_, Option<SelfTestResult>> {
     Box::pin(async move {
         let replica = &core.replica;
         let is_voter = replica.read_status(|it| it.members.voters.contains(&it.ordinal));
@@ -65,9 +68,9 @@ pub(crate) fn newest(core: &Arc<Core>, max_age: Duration) -> BoxFuture<'_, Optio
             return None;
         }
         let call_time = Instant::now();
-        let mut last = core.path_tests.last.lock().await;
+        let mut last = core.self_tester.last.lock().await;
         let (start, result) = &mut *last;
-        let is_current = |test: &PathTest| {
+        let is_current = |test: &SelfTestResult| {
             let has_passed = test.fault.is_none() && test.connection_errors.is_empty();
             test.ended >= call_time || (has_passed && test.ended.elapsed() < max_age)
         };
@@ -80,25 +83,25 @@ pub(crate) fn newest(core: &Arc<Core>, max_age: Duration) -> BoxFuture<'_, Optio
     })
 }
 
-async fn run(core: &Arc<Core>) -> PathTest {
+async fn run(core: &Arc<Core>) -> SelfTestResult {
     let deadline = Instant::now() + TEST_TIMEOUT;
     let connections = core.other_members().into_iter().map(async |(peer, node)| {
         let result = timeout_at(deadline, core.peers.test_connection(peer, &node)).await;
         let result = result.unwrap_or_else(|_| Err("no answer in time".to_owned()));
         Some((peer, result.err()?))
     });
-    let (path, errors) = tokio::join!(follow_path(core, deadline), join_all(connections));
-    PathTest {
+    let (path, errors) = tokio::join!(run_steps(core, deadline), join_all(connections));
+    SelfTestResult {
         fault: path.err(),
         connection_errors: errors.into_iter().flatten().collect(),
         ended: Instant::now(),
     }
 }
 
-async fn follow_path(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'static str)> {
+async fn run_steps(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'static str)> {
     core.disk.log.test_mark();
     let recording = retry_until(deadline, || async {
-        submission::record_test(core).await.is_ok()
+        submission::record_test_entry(core).await.is_ok()
     });
     if !recording.await {
         core.replica.note_unanswered_report();
@@ -117,7 +120,7 @@ async fn follow_path(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, 
     let (size, checkpoints) = (core.applied_size(), &core.disk.checkpoints);
     let old_size = checkpoints.newest_size();
     let is_signed = || async {
-        !core.leads()
+        !core.is_leader()
             || checkpoints.newest_size() > old_size
             || (size == old_size && rounds::sign_again(core, size).await)
     };
@@ -130,11 +133,11 @@ async fn follow_path(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, 
 /// Writes the state, the checkpoints and the cosigner's record. A disk that fails ends the node, as in other work.
 async fn write_files(core: &Arc<Core>) -> bool {
     let task_core = Arc::clone(core);
-    let writing = core.path_tests.disk.run(move || {
+    let writing = core.self_tester.disk.run(move || {
         let write = || {
             task_core.replica.state().write()?;
             task_core.disk.checkpoints.write()?;
-            Ok::<_, io::Error>(task_core.disk.cosigner.write_again()?)
+            Ok::<_, io::Error>(task_core.disk.cosigner.rewrite_record()?)
         };
         let written = write().inspect_err(|error| task_core.fail_on_disk_error(error));
         written.is_ok()

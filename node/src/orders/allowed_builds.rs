@@ -17,10 +17,10 @@ use crate::process::{blocking, lock};
 
 /// The newest freeze, if there is one.
 #[derive(Debug)]
-pub(crate) struct StoredFreeze {
+pub(crate) struct AllowedBuilds {
     /// Locked during a write. Readers need only `newest`.
     file: Mutex<DurableFile>,
-    newest: Mutex<Option<SignedFreeze>>,
+    newest: Mutex<Option<SignedBuildFreeze>>,
     /// Whether another member has sent its freeze in this run.
     is_synced: AtomicBool,
     /// Whether the node was ready in this run.
@@ -29,12 +29,12 @@ pub(crate) struct StoredFreeze {
 
 /// A freeze with the bytes that its administrator signed.
 #[derive(Debug, Clone)]
-pub(crate) struct SignedFreeze {
+pub(crate) struct SignedBuildFreeze {
     pub(crate) freeze: BuildFreeze,
     pub(crate) note: SignedNote,
 }
 
-impl SignedFreeze {
+impl SignedBuildFreeze {
     /// Parses a freeze. It does not check the signatures.
     pub(crate) fn parse(bytes: &[u8]) -> Result<Self, String> {
         let note = SignedNote::parse(bytes).map_err(|error| error.to_string())?;
@@ -43,11 +43,11 @@ impl SignedFreeze {
     }
 }
 
-impl StoredFreeze {
+impl AllowedBuilds {
     /// Reads the freeze from this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, StartError> {
         let text = file.read_sealed()?;
-        let stored = text.map(|text| SignedFreeze::parse(text.as_bytes()));
+        let stored = text.map(|text| SignedBuildFreeze::parse(text.as_bytes()));
         let stored = stored.transpose().map_err(|why| StartError::Identity {
             what: format!("`{}` is not a valid freeze: {why}", file.path().display()),
             advice: "run the version that made it",
@@ -83,7 +83,7 @@ impl StoredFreeze {
     /// Returns an error if this build may not take part.
     pub(crate) fn check_build(&self, build: &str) -> Result<(), StartError> {
         match &*lock(&self.newest) {
-            Some(SignedFreeze { freeze, .. }) if !freeze.builds.allow(build) => {
+            Some(SignedBuildFreeze { freeze, .. }) if !freeze.builds.allow(build) => {
                 let names = freeze.builds.names().map(ToOwned::to_owned);
                 Err(StartError::BuildNotAllowed {
                     build: build.to_owned(),
@@ -102,7 +102,7 @@ impl StoredFreeze {
     }
 
     /// The names of the builds that may take part; empty if every build may.
-    pub(crate) fn allowed(&self) -> Vec<String> {
+    pub(crate) fn names(&self) -> Vec<String> {
         let newest = lock(&self.newest);
         let builds = newest.iter().flat_map(|it| it.freeze.builds.names());
         builds.map(ToOwned::to_owned).collect()
@@ -115,7 +115,7 @@ impl StoredFreeze {
     }
 
     /// Saves a freeze if it replaces the known one.
-    pub(crate) fn save(&self, signed: SignedFreeze) -> Result<(), store::Error> {
+    pub(crate) fn save(&self, signed: SignedBuildFreeze) -> Result<(), store::Error> {
         blocking::in_place(|| {
             let file = lock(&self.file);
             if self.is_new(&signed.freeze) {
@@ -135,7 +135,7 @@ mod tests {
 
     use super::*;
 
-    fn signed(time: u64, builds: &str) -> SignedFreeze {
+    fn signed(time: u64, builds: &str) -> SignedBuildFreeze {
         let header = Header {
             election: ElectionId::parse("e").unwrap(),
             genesis: Some(merkle::sha256(b"manifest")),
@@ -145,19 +145,19 @@ mod tests {
         let text = format!("precinct-tally/freeze/v1\n{header}builds {builds}\n");
         let key = SignerKey::from_seed(KeyName::parse("e/hq/admin-1").unwrap(), [1; 32]);
         let note = SignedNote::assemble(&text, vec![key.sign(&text)]).unwrap();
-        SignedFreeze::parse(note.bytes()).unwrap()
+        SignedBuildFreeze::parse(note.bytes()).unwrap()
     }
 
     #[test]
     fn the_newest_freeze_says_who_may_take_part() {
         let folder = tempfile::tempdir().unwrap();
-        let open = || StoredFreeze::open(DurableFile::new(folder.path().join("freeze"))).unwrap();
+        let open = || AllowedBuilds::open(DurableFile::new(folder.path().join("freeze"))).unwrap();
         let stored = open();
-        assert!(stored.bytes().is_empty() && stored.allowed().is_empty());
+        assert!(stored.bytes().is_empty() && stored.names().is_empty());
         stored.check_build("anything").unwrap();
 
         stored.save(signed(100, "1.0.0")).unwrap();
-        assert_eq!(open().allowed(), ["1.0.0"]);
+        assert_eq!(open().names(), ["1.0.0"]);
         open().check_build("1.0.0").unwrap();
         let refused = open().check_build("1.0.1").unwrap_err();
         assert_eq!(refused.exit_code(), 78);

@@ -45,10 +45,10 @@ pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder
     }
     let text_hash = *note.text_hash().as_bytes();
     let now = core.clock.seconds();
-    if !core.orders.insert_new(text_hash, order.until, now) {
-        let what = "this order was given before";
+    if !core.seen_orders.insert_new(text_hash, order.until, now) {
+        let message = "this order was given before";
         let advice = "check the cluster's status and give a new one";
-        return Err(OrderRefusal::new("order_seen", what, advice).into());
+        return Err(OrderRefusal::new("order_seen", message, advice).into());
     }
     Ok(SignedOrder {
         order,
@@ -71,10 +71,10 @@ pub(crate) fn verify_founding(
     }
     let (order, note) = parse_order(core, bytes)?;
     if order.verb != OrderVerb::Found(members) {
-        let what = "the order does not found a cluster of these members";
+        let message = "the order does not found a cluster of these members";
         let advice =
             "run `tally cluster init` again: a node may have another data directory by now";
-        return Err(OrderRefusal::new("other_members", what, advice));
+        return Err(OrderRefusal::new("other_members", message, advice));
     }
     let admins: Vec<VerifierKey> = manifest.keys_of(Role::Admin).cloned().collect();
     if signed_by(&note, &admins) {
@@ -87,7 +87,7 @@ pub(crate) fn verify_founding(
 /// Checks the order to found the successor of a log again, after that log's leaves were imported. The manifest may name
 /// an administrator whom the imported leaves have revoked or replaced. In that case the log does not continue until
 /// another administrator has given the same order.
-pub(crate) async fn verify_succession(
+pub(crate) async fn verify_recovery(
     core: &Arc<Core>,
     bytes: &[u8],
     manifest: &Manifest,
@@ -106,10 +106,10 @@ pub(crate) async fn verify_succession(
     if signed_by(&note, &remaining.await?) {
         return Ok(());
     }
-    let what =
+    let message =
         "the recovered log has revoked or replaced the administrator who ordered its succession";
     let advice = "run `tally recover start` again with the key of an active administrator";
-    Err(OrderRefusal::new("no_authority", what, advice).into())
+    Err(OrderRefusal::new("no_authority", message, advice).into())
 }
 
 /// Checks the order by which this node's empty directory was added. Only the versions that came with the order can be
@@ -126,9 +126,9 @@ pub(crate) fn verify_join(
         ..
     } = &order.verb
     else {
-        let what = "this order adds no node";
+        let message = "this order adds no node";
         let advice = "use the order that `tally cluster add` returned";
-        return Err(OrderRefusal::new("no_join", what, advice));
+        return Err(OrderRefusal::new("no_join", message, advice));
     };
     let own_incarnation = core.disk.incarnation.to_string();
     if *ordinal != core.whoami.ordinal || *incarnation != own_incarnation {
@@ -149,13 +149,13 @@ pub(crate) fn verify_join(
     let admins: Vec<VerifierKey> = manifest.keys_of(Role::Admin).cloned().collect();
     let log_keys: Vec<VerifierKey> = manifest.nodes.iter().map(|line| line.log.clone()).collect();
     if !signed_by(&note, &admins) || !signed_by(&note, &log_keys) {
-        let what =
+        let message =
             "an administrator of the manifest and a node of it must both have signed the order";
         let advice =
             "sign with an administrator's key that the manifest names, and run `add` again";
-        return Err(OrderRefusal::new("not_countersigned", what, advice));
+        return Err(OrderRefusal::new("not_countersigned", message, advice));
     }
-    whoami::check_node_line(&core.whoami, &core.disk.public, manifest).map_err(|error| {
+    whoami::check_node_line(&core.whoami, &core.disk.public_keys, manifest).map_err(|error| {
         let advice = "start the node that the manifest names";
         OrderRefusal::new("no_line", error.to_string(), advice)
     })
@@ -176,9 +176,9 @@ fn parse_order(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRe
     Ok((order, note))
 }
 
-pub(super) fn malformed(what: String) -> OrderRefusal {
+pub(super) fn malformed(message: String) -> OrderRefusal {
     let advice = "give the order with this version's `tally`";
-    OrderRefusal::new("malformed", what, advice)
+    OrderRefusal::new("malformed", message, advice)
 }
 
 pub(super) fn check_election(core: &Core, header: &Header) -> Result<(), OrderRefusal> {
@@ -206,9 +206,9 @@ fn check_expiry(until: UnixSeconds, now: UnixSeconds) -> Result<(), OrderRefusal
 }
 
 pub(super) fn no_authority() -> OrderRefusal {
-    let what = "no active administrator has signed the order";
+    let message = "no active administrator has signed the order";
     let advice = "sign with an administrator's key that was not revoked";
-    OrderRefusal::new("no_authority", what, advice)
+    OrderRefusal::new("no_authority", message, advice)
 }
 
 #[cfg(test)]

@@ -64,8 +64,8 @@ impl ManifestMembers {
         let mut lines = self.manifest.nodes.iter().chain(&self.manifest.spares);
         lines.find(|line| line.ordinal == ordinal).ok_or_else(|| {
             let version = self.version();
-            let what = format!("manifest version {version} has no line for node {ordinal}");
-            OrderRefusal::new("no_line", what, "use one of its nodes or spares")
+            let message = format!("manifest version {version} has no line for node {ordinal}");
+            OrderRefusal::new("no_line", message, "use one of its nodes or spares")
         })
     }
 
@@ -102,8 +102,12 @@ impl ManifestMembers {
             check_caught_up(*voter, status)?;
         }
         if !majority_answers(status, voters) {
-            let what = "fewer than a majority of the new voters answer";
-            return Err(OrderRefusal::new("no_majority", what, "start them first"));
+            let message = "fewer than a majority of the new voters answer";
+            return Err(OrderRefusal::new(
+                "no_majority",
+                message,
+                "start them first",
+            ));
         }
         Ok(())
     }
@@ -115,9 +119,9 @@ impl ManifestMembers {
         status: &NodeStatus,
     ) -> Result<(), OrderRefusal> {
         if members::voters(status).contains(&ordinal) {
-            let what = format!("node {ordinal} votes");
+            let message = format!("node {ordinal} votes");
             let advice = "set the voters without it first";
-            return Err(OrderRefusal::new("votes", what, advice));
+            return Err(OrderRefusal::new("votes", message, advice));
         }
         if !self.line_kind(ordinal).is_empty() {
             return Err(OrderRefusal::new(
@@ -134,9 +138,9 @@ impl ManifestMembers {
 
     fn check_not_departed(&self, ordinal: u64) -> Result<(), OrderRefusal> {
         if self.departed.contains(&ordinal) {
-            let what = format!("node {ordinal} has left; an ordinal is never used again");
+            let message = format!("node {ordinal} has left; an ordinal is never used again");
             let advice = "use a spare with an ordinal of its own";
-            return Err(OrderRefusal::new("has_left", what, advice));
+            return Err(OrderRefusal::new("has_left", message, advice));
         }
         Ok(())
     }
@@ -150,8 +154,8 @@ fn ordinals(manifest: &Manifest) -> BTreeSet<u64> {
 /// Checks whether a member is close enough behind the leader to vote or lead.
 pub(crate) fn check_caught_up(ordinal: u64, status: &NodeStatus) -> Result<(), OrderRefusal> {
     let Some(member) = members::member(status, ordinal) else {
-        let what = format!("node {ordinal} is not a member yet");
-        return Err(OrderRefusal::new("no_member", what, "add it first"));
+        let message = format!("node {ordinal} is not a member yet");
+        return Err(OrderRefusal::new("no_member", message, "add it first"));
     };
     if is_near(status, member) {
         return Ok(());

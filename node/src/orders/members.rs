@@ -70,12 +70,12 @@ pub(crate) fn order_refusal(core: &Core, error: &replica::Error) -> OrderRefusal
         replica::Error::Fatal { .. } => ("stopped", "see the node's log"),
     };
     // If two administrators give an order at the same time, the second one learns what the first has changed.
-    let mut what = error.to_string();
+    let mut message = error.to_string();
     if code == "overtaken" {
         let members = describe_members(&cluster_status(core, None));
-        what = format!("{what}; {members}");
+        message = format!("{message}; {members}");
     }
-    OrderRefusal::new(code, what, advice)
+    OrderRefusal::new(code, message, advice)
 }
 
 fn describe_members(status: &NodeStatus) -> String {

@@ -23,18 +23,22 @@ use tonic::Status;
 
 /// Why an order is refused: a stable code, the problem, and what to do.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{what}")]
+#[error("{message}")]
 pub(crate) struct OrderRefusal {
     pub(crate) code: &'static str,
-    pub(crate) what: String,
+    pub(crate) message: String,
     pub(crate) advice: &'static str,
 }
 
 impl OrderRefusal {
-    pub(crate) fn new(code: &'static str, what: impl Into<String>, advice: &'static str) -> Self {
+    pub(crate) fn new(
+        code: &'static str,
+        message: impl Into<String>,
+        advice: &'static str,
+    ) -> Self {
         Self {
             code,
-            what: what.into(),
+            message: message.into(),
             advice,
         }
     }
@@ -63,7 +67,7 @@ impl From<OrderRefusal> for v1::Refusal {
     fn from(why: OrderRefusal) -> Self {
         Self {
             code: why.code.to_owned(),
-            message: why.what,
+            message: why.message,
             advice: why.advice.to_owned(),
             ..Self::default()
         }

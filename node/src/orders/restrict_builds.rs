@@ -9,7 +9,7 @@ use super::authorization::{MAX_AGE_SECONDS, check_election, malformed, no_author
 use super::{OrderError, OrderRefusal};
 use crate::Core;
 use crate::orders::administrators;
-use crate::orders::allowed_builds::SignedFreeze;
+use crate::orders::allowed_builds::SignedBuildFreeze;
 
 /// Accepts an administrator's freeze. A node refuses a freeze that excludes its own build, because the administrator
 /// has probably given a wrong name.
@@ -21,34 +21,34 @@ pub(crate) async fn execute(core: &Arc<Core>, bytes: &[u8]) -> Result<(), OrderE
         return Err(no_authority().into());
     }
     tracing::info!(builds = %signed.freeze.builds, "an administrator has set which builds may take part");
-    if let Err(error) = core.disk.freeze.save(signed) {
+    if let Err(error) = core.disk.allowed_builds.save(signed) {
         core.fail_on_disk_error(&error);
-        let what = "the freeze could not be saved on this node's disk";
-        return Err(Status::internal(what).into());
+        let message = "the freeze could not be saved on this node's disk";
+        return Err(Status::internal(message).into());
     }
     Ok(())
 }
 
-fn verify(core: &Core, bytes: &[u8]) -> Result<SignedFreeze, OrderRefusal> {
-    let signed = SignedFreeze::parse(bytes).map_err(malformed)?;
+fn verify(core: &Core, bytes: &[u8]) -> Result<SignedBuildFreeze, OrderRefusal> {
+    let signed = SignedBuildFreeze::parse(bytes).map_err(malformed)?;
     let header = &signed.freeze.header;
     check_election(core, header)?;
     let (time, now) = (header.time, core.clock.seconds());
     if time.get().abs_diff(now.get()) > MAX_AGE_SECONDS {
-        let what = format!("the freeze was signed at {time}, and this node's clock shows {now}");
+        let message = format!("the freeze was signed at {time}, and this node's clock shows {now}");
         let advice = "compare the clocks of the two machines and give it again";
-        return Err(OrderRefusal::new("out_of_time", what, advice));
+        return Err(OrderRefusal::new("out_of_time", message, advice));
     }
     let build = crate::build();
     if !signed.freeze.builds.allow(build) {
-        let what = format!("this node runs build {build} and would exclude itself");
+        let message = format!("this node runs build {build} and would exclude itself");
         let advice = "use the name of the build from `tally cluster status`";
-        return Err(OrderRefusal::new("other_build", what, advice));
+        return Err(OrderRefusal::new("other_build", message, advice));
     }
-    if !core.disk.freeze.is_new(&signed.freeze) {
-        let what = "a later freeze is already active";
+    if !core.disk.allowed_builds.is_new(&signed.freeze) {
+        let message = "a later freeze is already active";
         let advice = "check `tally cluster status`, and give it again if it is still needed";
-        return Err(OrderRefusal::new("overtaken", what, advice));
+        return Err(OrderRefusal::new("overtaken", message, advice));
     }
     Ok(signed)
 }
@@ -61,11 +61,11 @@ pub(crate) fn receive<T: Tables>(
     bytes: &[u8],
 ) -> Result<(), Fault> {
     if !bytes.is_empty() {
-        let Ok(signed) = SignedFreeze::parse(bytes) else {
+        let Ok(signed) = SignedBuildFreeze::parse(bytes) else {
             tracing::warn!(peer = from, "a peer's freeze is not valid");
             return Ok(());
         };
-        if core.disk.freeze.is_new(&signed.freeze) {
+        if core.disk.allowed_builds.is_new(&signed.freeze) {
             // Without a state, the administrators' keys are unknown. The other node will send the freeze again.
             if check_election(core, &signed.freeze.header).is_err()
                 || !administrators::have_signed(view, &signed.note)?
@@ -75,12 +75,12 @@ pub(crate) fn receive<T: Tables>(
             save(core, signed);
         }
     }
-    core.disk.freeze.mark_synced();
+    core.disk.allowed_builds.mark_synced();
     Ok(())
 }
 
-fn save(core: &Core, signed: SignedFreeze) {
-    let freeze = &core.disk.freeze;
+fn save(core: &Core, signed: SignedBuildFreeze) {
+    let freeze = &core.disk.allowed_builds;
     if let Err(error) = freeze.save(signed) {
         core.fail_on_disk_error(&error);
     }

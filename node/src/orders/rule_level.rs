@@ -17,9 +17,9 @@ use crate::{Core, ReadError};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum NextLevel {
     /// A member does not support a higher level, or has not reported one lately.
-    Unknown,
+    Unsupported,
     /// An administrator currently allows several builds.
-    Upgrading,
+    SeveralBuildsAllowed,
     /// The level will be raised after this time.
     After(RuleLevel, Duration),
 }
@@ -32,9 +32,9 @@ pub(crate) fn next_level(core: &Core, current: RuleLevel) -> NextLevel {
         observed.common_level(peers.iter().map(|(peer, _)| *peer), core.uptime())
     };
     if level <= current {
-        NextLevel::Unknown
-    } else if core.disk.freeze.allowed().len() > 1 {
-        NextLevel::Upgrading
+        NextLevel::Unsupported
+    } else if core.disk.allowed_builds.names().len() > 1 {
+        NextLevel::SeveralBuildsAllowed
     } else {
         NextLevel::After(level, core.rollback_window.saturating_sub(since))
     }
@@ -43,7 +43,7 @@ pub(crate) fn next_level(core: &Core, current: RuleLevel) -> NextLevel {
 /// Raises the level if it is time and this node leads. It also marks the data directory, so that releases without
 /// support for the active level cannot use it. They would judge entries differently from the cluster.
 pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
-    let current = core.read_here(|_, tables| View::new(tables).rule_level())?;
+    let current = core.read_inline(|_, tables| View::new(tables).rule_level())?;
     let required_level = &core.required_level;
     if required_level.fetch_max(current.get(), Ordering::AcqRel) < current.get() {
         let required = blocking::in_place(|| core.disk.directory.require_rule_level(current.get()));

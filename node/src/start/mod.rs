@@ -27,7 +27,7 @@ use crate::Core;
 use crate::cluster::voters;
 use crate::config::Config;
 use crate::consensus::peer_calls::PeerCalls;
-use crate::consensus::threads::Consensus;
+use crate::consensus::threads::ConsensusRuntime;
 use crate::consensus::{incarnations, step_down, write_state};
 use crate::cosigning::witness::WitnessClient;
 use crate::cosigning::{gossip, publish, rounds};
@@ -46,7 +46,7 @@ use crate::identity::tls::{self, PeerCredentials};
 use crate::identity::whoami::Whoami;
 use crate::operations::{self, MetricsToken, leader_watchdog};
 use crate::process::clock::{Clock, SystemClock};
-use crate::process::secrets::Exposure;
+use crate::process::secrets::ExposurePolicy;
 use crate::process::start_error::StartError;
 use crate::process::tasks::Tasks;
 use crate::process::trace_file::{TraceFile, TracingObserver};
@@ -55,7 +55,7 @@ use crate::submission::deliver_receipts;
 
 /// The parts of the machine that a node uses. Tests supply their own.
 #[derive(Debug, Clone)]
-pub struct Parts {
+pub struct Environment {
     /// The current time.
     pub clock: Arc<dyn Clock>,
     /// The seed for the randomness of election timers.
@@ -91,7 +91,7 @@ pub struct RunningNode {
     credentials: Arc<Credentials>,
     trace: Option<Arc<TraceFile>>,
     ports: Ports,
-    consensus: Consensus,
+    consensus: ConsensusRuntime,
 }
 
 /// The open ports, with a handle to close each.
@@ -99,7 +99,7 @@ pub struct RunningNode {
 struct Ports {
     api: (Handle<SocketAddr>, JoinHandle<()>),
     /// The operations port and the pages.
-    side_handle: Handle<SocketAddr>,
+    secondary_handle: Handle<SocketAddr>,
     peers: CancellationToken,
     other_tasks: Vec<(&'static str, JoinHandle<()>)>,
 }
@@ -118,7 +118,7 @@ const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a listener without calls in progress may take to close.
 const CLOSE_TIMEOUT: Duration = Duration::from_millis(200);
 
-impl Parts {
+impl Environment {
     /// The parts of the machine that the process runs on.
     pub fn for_this_machine() -> Result<Self, StartError> {
         let fill_random = |bytes: &mut [u8]| {
@@ -140,7 +140,7 @@ impl Parts {
 /// Checks the configured keys and certificates in the same way as a start. It changes nothing.
 pub fn check(config: &Config) -> Result<(), StartError> {
     let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
-    let exposure = Exposure::for_data_dir(&config.data_dir);
+    let exposure = ExposurePolicy::for_data_dir(&config.data_dir);
     NodeKeys::load(config, exposure)?;
     PeerCredentials::load(&config.peers, exposure)?;
     tls::load_api(&config.api, exposure)?;
@@ -156,15 +156,18 @@ impl Node {
     /// the program.
     pub fn start(
         config: Config,
-        parts: Parts,
+        environment: Environment,
     ) -> BoxFuture<'static, Result<RunningNode, StartError>> {
-        Box::pin(Self::open_node(config, parts))
+        Box::pin(Self::open_node(config, environment))
     }
 
-    async fn open_node(mut config: Config, parts: Parts) -> Result<RunningNode, StartError> {
+    async fn open_node(
+        mut config: Config,
+        environment: Environment,
+    ) -> Result<RunningNode, StartError> {
         // All listeners share one cryptography provider. On a second start in one process, it is already installed.
         let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
-        let exposure = Exposure::for_data_dir(&config.data_dir);
+        let exposure = ExposurePolicy::for_data_dir(&config.data_dir);
         let keys = NodeKeys::load(&config, exposure)?;
         let peer_credentials = PeerCredentials::load(&config.peers, exposure)?;
         let token = MetricsToken::load(&config.operations, exposure)?;
@@ -172,8 +175,8 @@ impl Node {
         let metrics = Arc::new(new_metrics()?);
         config.limits.connections = open_files::raise_limit(config.limits.connections)?;
         let whoami = whoami(&config, &keys, &peer_credentials);
-        let disk = open::open(&config, &whoami, keys, &metrics, parts.incarnation)?;
-        let consensus = Consensus::start()?;
+        let disk = open::open_disk(&config, &whoami, keys, &metrics, environment.incarnation)?;
+        let consensus = ConsensusRuntime::start()?;
         let witnesses = config.witnesses.iter().map(WitnessClient::new);
         let witnesses = witnesses.collect::<Result<Vec<_>, _>>()?;
         let incarnation = disk.incarnation.to_string();
@@ -183,17 +186,23 @@ impl Node {
             config.peers.clone(),
             &peer_credentials,
             Arc::clone(&transport),
-            Arc::clone(&parts.clock),
+            Arc::clone(&environment.clock),
             Arc::clone(&metrics),
             exposure,
         )?;
-        let trace = open_trace(&config, &parts, &whoami)?;
+        let trace = open_trace(&config, &environment, &whoami)?;
         let observer = Arc::new(TracingObserver {
             metrics: Arc::clone(&metrics),
             trace: trace.clone(),
         });
         let core = start_core(
-            &config, &parts, whoami, disk, transport, observer, &consensus,
+            &config,
+            &environment,
+            whoami,
+            disk,
+            transport,
+            observer,
+            &consensus,
         )
         .await?;
 
@@ -218,7 +227,7 @@ impl RunningNode {
         config: &Config,
         credentials: Arc<Credentials>,
         token: Option<MetricsToken>,
-        consensus: Consensus,
+        consensus: ConsensusRuntime,
     ) -> Result<Self, StartError> {
         let addresses = addresses(&listeners)?;
         let exports = Arc::new(ExportCache::new(Arc::clone(&core)));
@@ -304,7 +313,7 @@ impl RunningNode {
         tracing::info!("stopping");
         let (core, ports) = (&self.core, self.ports);
         core.admission.drain();
-        core.draining.cancel();
+        core.shutdown.cancel();
         grpc::report_health(&self.health, false).await;
         core.replica.stand_for_election(false);
         if let Err(error) = core.replica.transfer_leadership().await {
@@ -315,7 +324,9 @@ impl RunningNode {
         let _ended = serving.await;
         self.tasks.finish().await;
         ports.peers.cancel();
-        ports.side_handle.graceful_shutdown(Some(CLOSE_TIMEOUT));
+        ports
+            .secondary_handle
+            .graceful_shutdown(Some(CLOSE_TIMEOUT));
         core.replica.shutdown().await;
         for (listener, mut handle) in ports.other_tasks {
             // Other nodes keep their connections open and notice the shutdown when the process ends.
@@ -332,7 +343,7 @@ impl RunningNode {
     /// Ends the node immediately after [`RunningNode::failed`]. It neither hands over leadership nor flushes data.
     pub fn abandon(self) -> BoxFuture<'static, ()> {
         Box::pin(async move {
-            self.core.draining.cancel();
+            self.core.shutdown.cancel();
             self.consensus.end(DRAIN_TIMEOUT).await;
         })
     }
@@ -347,23 +358,25 @@ impl Ports {
         credentials: &Credentials,
         routes: Routers,
         tasks: &Tasks,
-        consensus: &Consensus,
+        consensus: &ConsensusRuntime,
     ) -> Self {
         let identity = &credentials.api_identity;
         let api = Port::api(listeners.api, core, config, identity, &routes.policies);
         let identity = config.operations.tls.then(|| identity.clone());
         let operations = Port::operations(listeners.operations, core, identity);
-        let mut side_ports = vec![("operations", operations, routes.operations)];
+        let mut secondary_ports = vec![("operations", operations, routes.operations)];
         if let Some(listener) = listeners.pages {
             let port = Port::pages(listener, core, &routes.policies);
-            side_ports.push(("pages", port, routes.pages.fallback(http::unknown)));
+            secondary_ports.push(("pages", port, routes.pages.fallback(http::unknown)));
         }
-        let connections = side_ports.iter().map(|(_, port, _)| port.connections());
+        let connections = secondary_ports
+            .iter()
+            .map(|(_, port, _)| port.connections());
         let connections = connections.collect();
         let sweeping = sweep(api.connections(), connections, Arc::clone(&core.metrics));
         tasks.spawn("connections", sweeping);
 
-        let (api_handle, side_handle, stopping) =
+        let (api_handle, secondary_handle, stopping) =
             (Handle::new(), Handle::new(), CancellationToken::new());
         let api_routes = routes.api.fallback(http::unknown);
         let api = log_failure("api", api.serve(api_routes, api_handle.clone()));
@@ -376,13 +389,13 @@ impl Ports {
             stopping.clone(),
         );
         let mut other_tasks = vec![("peers", consensus.handle.spawn(log_failure("peers", peers)))];
-        for (name, port, routes) in side_ports {
-            let serving = log_failure(name, port.serve(routes, side_handle.clone()));
+        for (name, port, routes) in secondary_ports {
+            let serving = log_failure(name, port.serve(routes, secondary_handle.clone()));
             other_tasks.push((name, tokio::spawn(serving)));
         }
         Self {
             api: (api_handle, tokio::spawn(api)),
-            side_handle,
+            secondary_handle,
             peers: stopping,
             other_tasks,
         }
@@ -429,7 +442,7 @@ fn new_transport(
     whoami: &Whoami,
     incarnation: String,
     credentials: &PeerCredentials,
-    consensus: &Consensus,
+    consensus: &ConsensusRuntime,
 ) -> Result<Arc<GrpcTransport>, StartError> {
     let genesis = note::b64::encode_hash(&whoami.genesis);
     let client = credentials.client.clone();
@@ -441,16 +454,16 @@ fn new_transport(
 
 async fn start_core(
     config: &Config,
-    parts: &Parts,
+    environment: &Environment,
     whoami: Whoami,
     disk: Disk,
     transport: Arc<GrpcTransport>,
     observer: Arc<TracingObserver>,
-    consensus: &Consensus,
+    consensus: &ConsensusRuntime,
 ) -> Result<Arc<Core>, StartError> {
     let metrics = Arc::clone(&observer.metrics);
-    let settings = replica_config(config, parts, &whoami, observer);
-    let now = parts.clock.seconds();
+    let settings = replica_config(config, environment, &whoami, observer);
+    let now = environment.clock.seconds();
     open::check_with_members(&whoami, &disk, &transport, now).await?;
     let restoring = open::restore_state(config, &whoami, &settings, &disk, &transport);
     Box::pin(restoring).await?;
@@ -459,7 +472,7 @@ async fn start_core(
     let joining = open::start_replica(&consensus.handle, settings, log, state, &transport);
     let replica = Box::pin(joining).await?;
     let peers = PeerCalls::new(transport, replica.watch());
-    let clock = Arc::clone(&parts.clock);
+    let clock = Arc::clone(&environment.clock);
     let core = Core::new(whoami, config, clock, metrics, disk, replica, peers);
     Ok(Arc::new(core))
 }
@@ -467,11 +480,11 @@ async fn start_core(
 /// The settings of this node's replica, and its observer.
 fn replica_config(
     config: &Config,
-    parts: &Parts,
+    environment: &Environment,
     whoami: &Whoami,
     observer: Arc<TracingObserver>,
 ) -> ReplicaConfig {
-    let mut settings = ReplicaConfig::new(whoami.ordinal, parts.seed);
+    let mut settings = ReplicaConfig::new(whoami.ordinal, environment.seed);
     settings.cluster.clone_from(&whoami.election);
     settings.accept_torn_log = config.accept_torn_log;
     settings.heartbeat = Duration::from_millis(config.raft.heartbeat_ms);
@@ -494,11 +507,11 @@ fn replica_config(
 /// Opens the configured trace.
 fn open_trace(
     config: &Config,
-    parts: &Parts,
+    environment: &Environment,
     whoami: &Whoami,
 ) -> Result<Option<Arc<TraceFile>>, StartError> {
     let open = |path: &PathBuf| {
-        let clock = Arc::clone(&parts.clock);
+        let clock = Arc::clone(&environment.clock);
         let opened = TraceFile::open(path, whoami.ordinal, clock);
         opened.map(Arc::new).map_err(|source| StartError::File {
             action: "open the configured trace",
@@ -518,7 +531,7 @@ fn peer_guard(core: &Core) -> PeerGuard {
         whoami.ordinal,
         Incarnations::new(core.disk.incarnation.to_string(), lookup)
             .with_lost_flag(Arc::clone(&core.lost_directory)),
-        membership::peer_check(Arc::clone(&core.disk.admitted), check_name),
+        membership::peer_check(Arc::clone(&core.disk.membership), check_name),
     )
 }
 

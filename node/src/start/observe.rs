@@ -36,7 +36,7 @@ pub(super) async fn run(core: Arc<Core>, health: HealthReporter) {
         let checks = readiness::refresh(&core).await;
         let ready = readiness::all_passed(&checks);
         if ready {
-            core.disk.freeze.mark_ready();
+            core.disk.allowed_builds.mark_ready();
         }
         grpc::report_health(&health, ready).await;
         is_checked = is_checked || check_against_manifest(&core);
@@ -102,7 +102,7 @@ fn check_against_manifest(core: &Arc<Core>) -> bool {
         core.fatal.set(error);
         return true;
     }
-    match whoami::check_node_line(&core.whoami, &core.disk.public, &active.manifest) {
+    match whoami::check_node_line(&core.whoami, &core.disk.public_keys, &active.manifest) {
         Ok(()) => {
             let kind = if active.is_rehearsal() {
                 "REHEARSAL"

@@ -55,7 +55,7 @@ mod tests {
     use telemetry::NodeCheck;
 
     use super::*;
-    use crate::operations::readiness::Readiness;
+    use crate::operations::readiness::Verdict;
 
     #[test]
     fn the_line_says_what_the_node_does_and_what_is_wrong() {
@@ -65,13 +65,13 @@ mod tests {
         assert_eq!(said(&[]), format!("{beginning}; healthy"));
         let late = check(
             NodeCheck::Clock,
-            Readiness::Warning(Cause::ClockDiffers, "61 s behind".to_owned()),
+            Verdict::Warning(Cause::ClockDiffers, "61 s behind".to_owned()),
         );
         let expected = format!("{beginning}; ready, with a warning: clock: 61 s behind");
         assert_eq!(said(std::slice::from_ref(&late)), expected);
         let alone = check(
             NodeCheck::Leader,
-            Readiness::Failed(Cause::NoMajority, "no majority".to_owned()),
+            Verdict::Failed(Cause::NoMajority, "no majority".to_owned()),
         );
         let expected = format!("{beginning}; not ready: leader: no majority");
         assert_eq!(said(&[late, alone]), expected);

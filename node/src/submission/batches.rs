@@ -15,8 +15,8 @@ use tokio::time::timeout;
 use crate::Core;
 use crate::process::lock;
 
-/// A leader is busy from this many entries without a receipt, times [`Core::distance`]: entries that only wait for the
-/// network are no load.
+/// A leader is busy from this many entries without a receipt, times [`Core::latency_factor`]: entries that only wait
+/// for the network are no load.
 const BUSY_ENTRIES: u64 = 8;
 
 /// The longest wait for earlier receipts. Reports are recorded even while too few nodes cosign.
@@ -46,7 +46,7 @@ pub(super) async fn propose(
     command: Command,
     level: RuleLevel,
 ) -> Result<Outcome, replica::Error> {
-    if pending_entries(core) < BUSY_ENTRIES.saturating_mul(core.distance)
+    if pending_entries(core) < BUSY_ENTRIES.saturating_mul(core.latency_factor)
         && core.next_batch.proposals().is_empty()
     {
         return core.replica.propose_raising(command, level).await;
@@ -84,7 +84,7 @@ async fn propose_batch(core: Arc<Core>) {
     // Propose the batch even after a timeout or a change of leader. A former leader answers with `NotLeader`.
     let mut status = core.replica.watch();
     status.mark_unchanged();
-    if core.leads() {
+    if core.is_leader() {
         tokio::select! {
             _ = timeout(TIMEOUT, wait_for_receipts(&core)) => {}
             _ = status.changed() => {}

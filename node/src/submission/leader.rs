@@ -43,9 +43,9 @@ where
             },
             LeaderLocation::Elsewhere(peer) => match remote(peer).await {
                 ForwardAnswer::Answer(answer) => return Ok(answer),
-                ForwardAnswer::NotOpen(what) => return Err(unavailable(core, what)),
+                ForwardAnswer::Rejected(what) => return Err(unavailable(core, what)),
                 ForwardAnswer::NotLeader => search.mark_failed("the node does not lead"),
-                ForwardAnswer::Lost(what) => search.mark_failed(&what),
+                ForwardAnswer::NoAnswer(what) => search.mark_failed(&what),
             },
         }
     }

@@ -33,10 +33,10 @@ use tracing::{Instrument as _, trace_span};
 pub(crate) use self::batches::NextBatch;
 pub(crate) use self::leader::{leader_address, on_leader, unavailable};
 pub(crate) use self::propose::{
-    check_open, record_first, record_forwarded, record_test, verify_ahead,
+    check_accepting, record_at_founding, record_forwarded, record_test_entry, verify_ahead,
 };
 pub(crate) use self::receipt::{AwaitedReceipts, deliver_receipts};
-pub(crate) use self::recovery_gate::RefillGate;
+pub(crate) use self::recovery_gate::RecoveryGate;
 use crate::Core;
 use crate::front::Caller;
 
@@ -62,7 +62,7 @@ pub(crate) enum RecordError {
     #[error(
         "this log was replaced by a recovery and continues under another origin: fetch the newest bundle"
     )]
-    Retired,
+    LogReplaced,
     /// This node must end.
     #[error("this node has stopped: {0}")]
     Stopped(String),
@@ -125,17 +125,17 @@ pub(crate) fn record<'a>(
 ) -> BoxFuture<'a, Result<Outcome, RecordError>> {
     Box::pin(async move {
         let permit = core.admission.wait_to_verify(caller).await;
-        check_open(core)?;
-        if !core.refill.admits(command.note_bytes()) {
+        check_accepting(core)?;
+        if !core.recovery_gate.admits(command.note_bytes()) {
             let what = "the log is being recovered".to_owned();
             return Err(RecordError::Unavailable { what, leader: None });
         }
-        let refusal = core.read_here(|_, tables| ledger::premature(tables, command.note_bytes()));
+        let refusal = core.read_inline(|_, tables| ledger::premature(tables, command.note_bytes()));
         if let Some(refusal) = refusal.map_err(RecordError::stopped)? {
             let head = None;
             return Ok(Outcome::Refused { refusal, head });
         }
-        let outcome = propose::record_checked(core, command, RuleLevel::FIRST).await?;
+        let outcome = propose::screen_and_record(core, command, RuleLevel::FIRST).await?;
         drop(permit);
         if let Some(authentic) = propose::was_authentic(&outcome) {
             core.admission.record_auth(caller, authentic);

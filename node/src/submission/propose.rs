@@ -29,23 +29,23 @@ const MAX_FIRST_ELECTIONS: u32 = 8;
 /// Brings a note with which a cluster starts to its outcome, before the node accepts any other. The node that founded
 /// the cluster may lose the first election, so this waits for several elections, while the normal search for a leader
 /// allows for one. Later commands are judged by the rules of `level`.
-pub(crate) async fn record_first(
+pub(crate) async fn record_at_founding(
     core: &Arc<Core>,
     command: Command,
     level: RuleLevel,
 ) -> Result<Outcome, RecordError> {
     for _election in 0..MAX_FIRST_ELECTIONS {
-        match record_checked(core, command.clone(), level).await {
+        match screen_and_record(core, command.clone(), level).await {
             Err(RecordError::Unavailable { .. }) => {}
             result => return result,
         }
     }
-    record_checked(core, command, level).await
+    screen_and_record(core, command, level).await
 }
 
 /// Brings a command to its outcome, on whichever node leads. It also raises the rule level, unless `level` is the
 /// first.
-pub(super) async fn record_checked(
+pub(super) async fn screen_and_record(
     core: &Arc<Core>,
     command: Command,
     level: RuleLevel,
@@ -55,14 +55,14 @@ pub(super) async fn record_checked(
     } else {
         let screening = trace_span!(target: TARGET, "examine");
         let verdict =
-            screening.in_scope(|| core.read_here(|_, tables| ledger::screen(tables, &command)));
+            screening.in_scope(|| core.read_inline(|_, tables| ledger::screen(tables, &command)));
         (command, verdict.map_err(RecordError::stopped)?)
     };
     let authentic = verdict.is_none();
     if let Some(outcome) = verdict.filter(is_final) {
         return Ok(outcome);
     }
-    let refused = core.read_here(|_, tables| lost_cards::refusal(tables, &command));
+    let refused = core.read_inline(|_, tables| lost_cards::refusal(tables, &command));
     if let Some(refused) = refused.map_err(RecordError::stopped)? {
         return Ok(refused);
     }
@@ -90,7 +90,7 @@ pub(super) async fn record_checked(
         core.metrics.forwarded.increment(match &forwarded {
             ForwardAnswer::Answer(_) => ForwardResult::Answered,
             ForwardAnswer::NotLeader => ForwardResult::NotLeader,
-            ForwardAnswer::NotOpen(_) | ForwardAnswer::Lost(_) => ForwardResult::Failed,
+            ForwardAnswer::Rejected(_) | ForwardAnswer::NoAnswer(_) => ForwardResult::Failed,
         });
         forwarded
     };
@@ -99,7 +99,7 @@ pub(super) async fn record_checked(
 }
 
 /// Brings the test entry into the log, in the same way as an authentic note.
-pub(crate) fn record_test(core: &Arc<Core>) -> BoxFuture<'_, Result<Outcome, RecordError>> {
+pub(crate) fn record_test_entry(core: &Arc<Core>) -> BoxFuture<'_, Result<Outcome, RecordError>> {
     Box::pin(async {
         let (command, level) = (&replica::test_entry(), RuleLevel::FIRST);
         let local = || batches::propose(core, command.clone(), level);
@@ -144,7 +144,7 @@ pub(crate) fn verify_ahead(core: &Arc<Core>, runtime: &Handle, command: &Command
     }
     let (core, command) = (Arc::clone(core), command.clone());
     // If the state cannot be read, the read itself ends the node.
-    runtime.spawn(async move { core.read_here(|_, tables| ledger::screen(tables, &command)) });
+    runtime.spawn(async move { core.read_inline(|_, tables| ledger::screen(tables, &command)) });
 }
 
 /// The rule level that another node requests. This is only possible while the cluster has no manifest of its own. Later
@@ -166,11 +166,11 @@ fn founding_level(
 
 /// Refuses notes while this cluster does not accept them. A log that was replaced accepts no more notes. A log that is
 /// being recovered accepts none yet, because notes between the recovered leaves would change the log.
-pub(crate) fn check_open(core: &Core) -> Result<(), RecordError> {
-    if core.disk.retired.is_retired() {
-        return Err(RecordError::Retired);
+pub(crate) fn check_accepting(core: &Core) -> Result<(), RecordError> {
+    if core.disk.retirement.is_retired() {
+        return Err(RecordError::LogReplaced);
     }
-    if core.recovering().map_err(RecordError::stopped)? {
+    if core.is_recovering().map_err(RecordError::stopped)? {
         let what = "the log is being recovered".to_owned();
         return Err(RecordError::Unavailable { what, leader: None });
     }

@@ -105,7 +105,7 @@ pub(crate) async fn deliver_receipts(core: Arc<Core>) {
 /// Builds the receipts of covered leaves. The receipt of a manifest may need a later checkpoint than the first.
 async fn send_receipts(core: &Arc<Core>, due: Waiters) {
     let result = if due.len() <= MAX_INLINE {
-        core.read_here(|core, tables| send_each(core, &View::new(tables), due))
+        core.read_inline(|core, tables| send_each(core, &View::new(tables), due))
             .map_err(ReadError::from)
     } else {
         core.read(|core, view| send_each(core, view, due)).await

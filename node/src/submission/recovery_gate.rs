@@ -9,9 +9,9 @@ use crate::process::lock;
 
 /// The leaf hashes of the only notes that this node takes; empty if it takes all.
 #[derive(Debug, Default)]
-pub(crate) struct RefillGate(Mutex<BTreeSet<Hash>>);
+pub(crate) struct RecoveryGate(Mutex<BTreeSet<Hash>>);
 
-impl RefillGate {
+impl RecoveryGate {
     /// Replaces the list. A log that has begun and is open is never closed again, because the order that founds a
     /// cluster can be repeated at any time.
     pub(crate) fn set(&self, leaves: BTreeSet<Hash>, has_begun: bool) {
@@ -37,7 +37,7 @@ mod tests {
 
     #[test]
     fn refill_gate_admits_only_lost_notes_and_never_closes_an_open_log() {
-        let (gate, lost) = (RefillGate::default(), || {
+        let (gate, lost) = (RecoveryGate::default(), || {
             [*leaf_hash(b"lost").as_hash()].into()
         });
         gate.set(lost(), false);

@@ -16,7 +16,7 @@ use serde::Serialize;
 use telemetry::{DeskAccess, Lane};
 
 use super::desk::{CallerKind, desk_response};
-use super::refusal::refused;
+use super::refusal::refusal_response;
 use super::sign_in::{self, CommandWithSession};
 use super::waiting_cache::WaitingCache;
 use super::{access_log, lookups, signed_in};
@@ -57,7 +57,9 @@ pub(crate) async fn act(
         networks::check(&core.desks, &extensions)?;
     }
     if let DeskRequest::Card { key, card } = &request {
-        return Ok(response::json(&sign_in::card(&core, key, card).await?));
+        return Ok(response::json(
+            &sign_in::look_up_card(&core, key, card).await?,
+        ));
     }
     if let DeskRequest::FindCode { code, unit } = request {
         return lookups::find_code(&core, &headers, code, unit).await;
@@ -65,7 +67,7 @@ pub(crate) async fn act(
     if let DeskRequest::SignIn { card, pin, .. } = &request
         && sign_in::is_trivial_first_pin(&core, card, pin).await?
     {
-        return Ok(refused(&Refusal::TrivialPin));
+        return Ok(refusal_response(&Refusal::TrivialPin));
     }
     if let DeskRequest::Challenge { number } = request {
         return new_challenge(&core, &challenges, number).await;
@@ -74,7 +76,7 @@ pub(crate) async fn act(
         && has_retired_card(&core, note).await?
     {
         let what = "a card that signed this is out of use; sign again with another".to_owned();
-        return Ok(refused(&Refusal::Malformed { what }));
+        return Ok(refusal_response(&Refusal::Malformed { what }));
     }
     // Registrars see the keys that wait for them, because their signature is checked together with the request.
     let caller_kind = if matches!(request, DeskRequest::Staff { .. }) {
@@ -99,7 +101,7 @@ pub(crate) async fn act(
             if refusal == Refusal::BadSignature {
                 core.admission.record_auth(&caller, false);
             }
-            Ok(refused(&refusal))
+            Ok(refusal_response(&refusal))
         }
     }
 }
@@ -109,7 +111,7 @@ pub(crate) async fn act(
 async fn execute(core: &Arc<Core>, command: Command) -> Result<Answer, Problem> {
     let mut author = None;
     if let Some((session, act)) = command.session_act()
-        && let Some((person, key)) = signed_in::with_key(core, session).await?
+        && let Some((person, key)) = signed_in::person_and_key_status(core, session).await?
     {
         let is_work = !matches!(act, Act::Stay | Act::SignOut | Act::OfferKey { .. });
         if is_work && key == KeyStatus::Revoked {
@@ -200,8 +202,8 @@ async fn to_command(
             session,
             station,
         } => {
-            check_touch(core, challenges, number, &touch).await?;
-            vouched_command(number, new_session(&session)?, station)
+            check_security_key(core, challenges, number, &touch).await?;
+            security_key_sign_in(number, new_session(&session)?, station)
         }
         DeskRequest::Knock {
             session,
@@ -243,7 +245,7 @@ async fn to_command(
 }
 
 /// Refuses a sign-in unless one of the person's security keys has answered a challenge.
-async fn check_touch(
+async fn check_security_key(
     core: &Arc<Core>,
     challenges: &Challenges,
     number: PersonNumber,
@@ -256,11 +258,11 @@ async fn check_touch(
     }
     let reason = Some(Refusal::BadSignature.code());
     access_log::write(core, DeskAccess::Refused, Some(number), reason, None);
-    Err(touch_error())
+    Err(security_key_error())
 }
 
 /// The command for signing in with a security key that this node has checked.
-fn vouched_command(
+fn security_key_sign_in(
     person: PersonNumber,
     session: SecretHash,
     station: String,
@@ -277,11 +279,11 @@ fn vouched_command(
 /// A newly added security key, in the form in which it is stored for its owner.
 fn credential(challenges: &Challenges, new_key: &AddedKey) -> Result<String, Problem> {
     let new_key = challenges.accept_key(new_key, Instant::now());
-    let new_key = serde_json::to_string(&new_key.ok_or_else(touch_error)?);
+    let new_key = serde_json::to_string(&new_key.ok_or_else(security_key_error)?);
     Ok(new_key.unwrap_or_default())
 }
 
-fn touch_error() -> Problem {
+fn security_key_error() -> Problem {
     let message = "the security key has not answered as it should; try it once more";
     Problem::new(StatusCode::FORBIDDEN, message)
 }

@@ -6,7 +6,7 @@ use axum::extract::State;
 use axum::response::Response;
 use headquarters::Refusal;
 
-use super::signed_in::SignedIn;
+use super::signed_in::DeskUser;
 use super::waiting_cache::WaitingCache;
 use crate::Core;
 use crate::front::problem::Problem;
@@ -16,7 +16,7 @@ use crate::front::response;
 pub(crate) async fn chairs(
     State(core): State<Arc<Core>>,
     State(waiting): State<Arc<WaitingCache>>,
-    SignedIn(person): SignedIn,
+    DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     if !person.ok_or(Refusal::SignedOut)?.role.calls_people() {
         return Err(Refusal::NotYours.into());

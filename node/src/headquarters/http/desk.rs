@@ -77,7 +77,7 @@ pub(super) async fn desk_response(
             time: Some(work.time()?),
             proofs: view.follows(RuleChange::ProvenActs)?,
             queues: waiting_work.queues.clone(),
-            mailbox_silent_seconds: waiting_work.mailbox_silent,
+            mailbox_silent_seconds: waiting_work.mailbox_idle_seconds,
             made: new_item,
             forgotten: erase::last_erasure(core, &work)?,
             still_open: work.still_open()?,
@@ -101,7 +101,7 @@ pub(super) async fn desk_response(
                 desk.doors = work.doors()?;
             }
             if person.role.works_on(Queue::Review) {
-                (desk.uncounted, desk.disputed) = (uncounted(&view)?, work.disputed()?);
+                (desk.uncounted, desk.disputed) = (uncounted_names(&view)?, work.disputed()?);
             }
             if person.role == Role::Publisher {
                 desk.proposals = work.proposals()?;
@@ -183,7 +183,7 @@ fn own_profile<T: Tables>(
 }
 
 /// The names of the precincts whose first report waits for reviewers, by their ids.
-fn uncounted<T: Tables>(view: &View<'_, T>) -> Result<BTreeMap<String, String>, Fault> {
+fn uncounted_names<T: Tables>(view: &View<'_, T>) -> Result<BTreeMap<String, String>, Fault> {
     let entries = view.uncounted_units()?.into_iter().map(|id| {
         let name = view.unit(&id)?.map(|it| it.unit.name);
         Ok((id.to_string(), name.unwrap_or_default()))

@@ -10,7 +10,7 @@ use axum::response::{IntoResponse, Response};
 use serde::Serialize;
 
 use super::photographs;
-use super::signed_in::SignedIn;
+use super::signed_in::DeskUser;
 use crate::Core;
 use crate::front::path::image_hash;
 use crate::front::problem::Problem;
@@ -35,9 +35,9 @@ pub(crate) async fn upload_part(
     body: Bytes,
 ) -> Result<Response, Problem> {
     let (bytes, stored) = match append_part(&core, image_hash(&image)?, offset, body).await? {
-        UploadState::Part(bytes) => (bytes, false),
+        UploadState::Partial(bytes) => (bytes, false),
         UploadState::Stored => (0, true),
-        UploadState::Wrong => {
+        UploadState::HashMismatch => {
             let message = "other bytes came than were announced; send the image from its beginning";
             return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, message));
         }
@@ -49,7 +49,7 @@ pub(crate) async fn upload_part(
 pub(crate) async fn image(
     State(core): State<Arc<Core>>,
     Path(image): Path<String>,
-    caller: Result<SignedIn, Problem>,
+    caller: Result<DeskUser, Problem>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let hash = image_hash(&image)?;
@@ -70,7 +70,7 @@ pub(crate) async fn image(
 }
 
 /// Refuses callers who are not signed in at headquarters.
-pub(super) fn check_viewer(SignedIn(person): &SignedIn) -> Result<(), Problem> {
+pub(super) fn check_viewer(DeskUser(person): &DeskUser) -> Result<(), Problem> {
     if person.is_none() {
         let message = "photographs are shown to people who are signed in at headquarters";
         return Err(Problem::new(StatusCode::UNAUTHORIZED, message));
@@ -82,8 +82,10 @@ impl From<ImageError> for Problem {
     fn from(error: ImageError) -> Self {
         match error {
             ImageError::Unknown => Self::not_found(error.to_string()),
-            ImageError::OtherSize => Self::new(StatusCode::UNPROCESSABLE_ENTITY, error.to_string()),
-            ImageError::NoRoom | ImageError::NotWritten => {
+            ImageError::SizeMismatch => {
+                Self::new(StatusCode::UNPROCESSABLE_ENTITY, error.to_string())
+            }
+            ImageError::NoSpace | ImageError::NotWritten => {
                 Self::new(StatusCode::INSUFFICIENT_STORAGE, error.to_string())
             }
             ImageError::Record(error) => error.into(),

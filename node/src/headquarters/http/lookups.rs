@@ -8,8 +8,8 @@ use axum::http::HeaderMap;
 use axum::response::Response;
 use headquarters::{CodeLookup, Refusal};
 
-use super::refusal::refused;
-use super::signed_in::{SignedIn, person};
+use super::refusal::refusal_response;
+use super::signed_in::{DeskUser, person};
 use crate::Core;
 use crate::front::problem::Problem;
 use crate::front::response;
@@ -26,7 +26,7 @@ pub(super) async fn find_code(
     let found = work::read(core, move |work| work.find_code(&code, unit.as_deref()));
     Ok(match found.await? {
         Ok(found) => response::json(&CodeLookup { found }),
-        Err(refusal) => refused(&refusal),
+        Err(refusal) => refusal_response(&refusal),
     })
 }
 
@@ -34,7 +34,7 @@ pub(super) async fn find_code(
 pub(crate) async fn history(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
-    SignedIn(person): SignedIn,
+    DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::SignedOut)?;
     let history = work::read(&core, move |work| work.history_of(&unit));

@@ -8,7 +8,7 @@ use axum::response::Response;
 use headquarters::{Headquarters, Machines, Pace, Refusal, Role, Room};
 use ledger::View;
 
-use super::signed_in::SignedIn;
+use super::signed_in::DeskUser;
 use crate::figures::progress::Progress;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::front::problem::Problem;
@@ -19,14 +19,17 @@ use crate::{Core, ReadFor};
 pub(crate) async fn room(
     State(core): State<Arc<Core>>,
     State(timeline): State<Arc<TimelineReader>>,
-    SignedIn(person): SignedIn,
+    DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     if person.is_none_or(|person| person.role != Role::Supervisor) {
         return Err(Refusal::NotYours.into());
     }
     let ((recent_count, seconds), quiet_seconds) = {
         let (timeline, now) = (timeline.read(&core).await?, core.now_seconds());
-        (timeline.recent_reports(now), timeline.quiet_for(now))
+        (
+            timeline.recent_reports(now),
+            timeline.seconds_since_last_report(now),
+        )
     };
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
         let work = Headquarters::new(tables, core.now().get());
@@ -41,7 +44,7 @@ pub(crate) async fn room(
         Ok(Room {
             items: work.open_items()?,
             forecast: work.forecast(pace)?,
-            machines: machines(core),
+            machines: node_counts(core),
         })
     });
     Ok(response::json(&reading.await?))
@@ -50,7 +53,7 @@ pub(crate) async fn room(
 /// `GET /v1/headquarters/reviews`: the reviews that somebody has begun, for signed-in people.
 pub(crate) async fn reviews(
     State(core): State<Arc<Core>>,
-    SignedIn(person): SignedIn,
+    DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::SignedOut)?;
     let reading = crate::headquarters::work::read(&core, |work| {
@@ -61,7 +64,7 @@ pub(crate) async fn reviews(
     Ok(response::json(&reading.await?))
 }
 
-pub(crate) fn machines(core: &Core) -> Machines {
+pub(crate) fn node_counts(core: &Core) -> Machines {
     let status = core.replica.status();
     let voters = &status.members.voters;
     let now = core.uptime();

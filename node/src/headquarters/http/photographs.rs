@@ -9,7 +9,7 @@ use ledger::Reach;
 use note::{SignedNote, VerifierKey};
 use receipt::leaf::Role;
 
-use super::signed_in::SignedIn;
+use super::signed_in::DeskUser;
 use crate::Core;
 use crate::front::problem::Problem;
 use crate::front::{claim, response};
@@ -22,7 +22,7 @@ use crate::headquarters::work;
 )]
 pub(crate) async fn list(
     State(core): State<Arc<Core>>,
-    _inside_headquarters: SignedIn,
+    _inside_headquarters: DeskUser,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     if !is_registrar(&core, &headers).await? {

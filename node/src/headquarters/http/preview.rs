@@ -18,7 +18,7 @@ use serde::Serialize;
 use crate::consensus::barrier;
 use crate::figures::contest_query::ChosenContest;
 use crate::figures::paper_cache::PaperCache;
-use crate::figures::snapshot::published;
+use crate::figures::snapshot::shared_json;
 use crate::figures::{Detail, effect, snapshot};
 use crate::front::problem::Problem;
 use crate::front::response;
@@ -30,13 +30,13 @@ pub(crate) async fn preview(
     ChosenContest(contest): ChosenContest,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
-    let decision = Decision::from_query(&query)?;
+    let decision = ProposedRelease::from_query(&query)?;
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
         let overlay = decision.apply(tables)?;
         let view = View::new(&overlay).of_contest(contest);
         snapshot::read(core, &view, Detail::Areas, Shown::Released)
     });
-    Ok(response::json(&published(&reading.await?)))
+    Ok(response::json(&shared_json(&reading.await?)))
 }
 
 /// `GET /v1/headquarters/page?act=&county=&unit=&named=`: the same as the results page would get it.
@@ -45,7 +45,7 @@ pub(crate) async fn page(
     State(papers): State<Arc<PaperCache>>,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
-    let decision = Decision::from_query(&query)?;
+    let decision = ProposedRelease::from_query(&query)?;
     let reading = core.read_tables(ReadFor::Chair, move |_, tables| {
         let overlay = decision.apply(tables)?;
         let mut totals = export::page::Totals::for_publishers(&View::new(&overlay))?;
@@ -70,14 +70,14 @@ pub(crate) async fn with_reasons(State(core): State<Arc<Core>>) -> Result<Respon
 }
 
 /// A publish or hold that is not signed yet.
-struct Decision {
+struct ProposedRelease {
     release: Release,
     scope: Scope,
     /// Whether it is also made for the narrower scopes that earlier acts have named.
     with_named: bool,
 }
 
-impl Decision {
+impl ProposedRelease {
     fn from_query(query: &BTreeMap<String, String>) -> Result<Self, Problem> {
         let release = match query.get("act").map(String::as_str) {
             Some("publish") => Release::Released,

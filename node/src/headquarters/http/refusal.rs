@@ -14,7 +14,7 @@ impl From<Refusal> for Problem {
     }
 }
 
-pub(super) fn refused(refusal: &Refusal) -> Response {
+pub(super) fn refusal_response(refusal: &Refusal) -> Response {
     let refused = ActRefusal {
         status: "refused",
         code: refusal.code(),

@@ -14,7 +14,7 @@ use note::b64;
 use serde::Serialize;
 
 use super::images::check_viewer;
-use super::signed_in::SignedIn;
+use super::signed_in::DeskUser;
 use crate::cache_headers::PublishedHeaders;
 use crate::figures::unit::county_name;
 use crate::front::path::image_hash;
@@ -91,7 +91,7 @@ async fn released_copy(
         cache_control: SHORT_CACHE,
         content_type,
     };
-    Ok(tagged.answer(headers, || (None, bytes)))
+    Ok(tagged.respond(headers, || (None, bytes)))
 }
 
 /// The media type of a released copy, if the public may see it now.
@@ -113,7 +113,7 @@ fn released_media_type<T: Tables>(tables: &T, copy: &Hash) -> Result<Option<&'st
 /// `GET /v1/headquarters/scans`, for signed-in people.
 pub(crate) async fn list(
     State(core): State<Arc<Core>>,
-    caller: SignedIn,
+    caller: DeskUser,
 ) -> Result<Response, Problem> {
     check_viewer(&caller)?;
     let reading = core.read_tables(ReadFor::Chair, |core, tables| {

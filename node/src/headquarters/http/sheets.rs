@@ -11,7 +11,7 @@ use ledger::{Fault, Tables, View};
 use receipt::leaf::Channel;
 use serde::Serialize;
 
-use super::signed_in::SignedIn;
+use super::signed_in::DeskUser;
 use crate::figures::paper_cache::PaperCache;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::figures::unit::UnitRow;
@@ -44,7 +44,7 @@ pub(crate) async fn list(
     State(core): State<Arc<Core>>,
     State(timeline): State<Arc<TimelineReader>>,
     State(papers): State<Arc<PaperCache>>,
-    SignedIn(person): SignedIn,
+    DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::NotYours)?;
     let history = timeline.read(&core).await?;
@@ -54,7 +54,7 @@ pub(crate) async fn list(
             return Ok(Vec::new());
         };
         let comments = work.comment_counts()?;
-        let people = names(&work)?;
+        let people = people_names(&work)?;
         let papers = papers.read(&View::new(tables))?.clone();
         let precincts = roster.precincts();
         let rows = precincts.map(|unit| {
@@ -81,7 +81,9 @@ pub(crate) async fn list(
     Ok(response::json(&reading.await?))
 }
 
-fn names<T: Tables>(work: &Headquarters<'_, T>) -> Result<BTreeMap<PersonNumber, String>, Fault> {
+fn people_names<T: Tables>(
+    work: &Headquarters<'_, T>,
+) -> Result<BTreeMap<PersonNumber, String>, Fault> {
     let people = work.people()?.into_iter();
     Ok(people.map(|person| (person.number, person.name)).collect())
 }
@@ -90,7 +92,7 @@ fn names<T: Tables>(work: &Headquarters<'_, T>) -> Result<BTreeMap<PersonNumber,
 pub(crate) async fn sheet(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
-    SignedIn(person): SignedIn,
+    DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::NotYours)?;
     let reading = work::read(&core, move |work| {
@@ -99,7 +101,7 @@ pub(crate) async fn sheet(
         Ok(SheetNotes {
             comments: work.comments(&unit)?,
             items,
-            people: names(work)?,
+            people: people_names(work)?,
         })
     });
     Ok(response::json(&reading.await?))

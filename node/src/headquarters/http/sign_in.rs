@@ -76,12 +76,12 @@ pub(crate) struct KnownCard {
 }
 
 /// Looks up a card by its public key, or by the hash of its code.
-pub(super) async fn card(
+pub(super) async fn look_up_card(
     core: &Arc<Core>,
     key: &str,
     card: &SecretHash,
 ) -> Result<KnownCard, Problem> {
-    let person = holder(core, Some(key), card).await?;
+    let person = card_holder(core, Some(key), card).await?;
     let person = person.ok_or(Refusal::UnknownCard)?;
     Ok(KnownCard {
         number: person.number,
@@ -101,13 +101,13 @@ pub(super) async fn is_trivial_first_pin(
         return Ok(false);
     };
     let card = SecretHash::of_card(&code.to_string());
-    let person = holder(core, None, &card).await?;
+    let person = card_holder(core, None, &card).await?;
     Ok(person.is_some_and(|person| {
         person.role != Role::Mailbox && !person.has_pin() && is_trivial(pin, person.number)
     }))
 }
 
-async fn holder(
+async fn card_holder(
     core: &Arc<Core>,
     key: Option<&str>,
     card: &SecretHash,

@@ -14,9 +14,9 @@ use crate::front::problem::Problem;
 use crate::headquarters::work;
 
 /// The person who calls; `None` without a valid session. Callers outside the networks of headquarters are refused.
-pub(crate) struct SignedIn(pub(crate) Option<Person>);
+pub(crate) struct DeskUser(pub(crate) Option<Person>);
 
-impl<S: Sync> FromRequestParts<S> for SignedIn
+impl<S: Sync> FromRequestParts<S> for DeskUser
 where
     Arc<Core>: FromRef<S>,
 {
@@ -37,13 +37,13 @@ pub(super) async fn person(
     let Some(session) = session(headers) else {
         return Ok(None);
     };
-    let holder = with_key(core, session).await?;
+    let holder = person_and_key_status(core, session).await?;
     let holder = holder.filter(|(_, key)| *key != KeyStatus::Revoked);
     Ok(holder.map(|(person, _)| person))
 }
 
 /// The person of a session, with the standing of her key.
-pub(super) async fn with_key(
+pub(super) async fn person_and_key_status(
     core: &Arc<Core>,
     session: SecretHash,
 ) -> Result<Option<(Person, KeyStatus)>, Problem> {

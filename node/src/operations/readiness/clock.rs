@@ -4,7 +4,7 @@ use note::UnixSeconds;
 use proto::health::Cause;
 use witness::gate::MAX_LEAD_SECONDS;
 
-use super::Readiness;
+use super::Verdict;
 use crate::Core;
 use crate::cosigning::cosigner;
 
@@ -39,7 +39,7 @@ impl ClockLead {
 
     /// Warns of a difference in either direction: a slow clock blocks nothing, but the node signs wrong times. Only a
     /// majority of clocks shows that this one is wrong.
-    pub(super) fn check(&self) -> Readiness {
+    pub(super) fn check(&self) -> Verdict {
         let limit = i128::from(MAX_LEAD_SECONDS);
         let own_fault = "the other nodes' clocks; set this machine's clock";
         let either_fault =
@@ -53,11 +53,11 @@ impl ClockLead {
         } else if self.over_high_median < -limit {
             (self.over_high_median, either_fault)
         } else {
-            return Readiness::Passed;
+            return Verdict::Passed;
         };
         let side = if lead > 0 { "ahead of" } else { "behind" };
         let why = format!("{} s {side} {detail}", lead.unsigned_abs());
-        Readiness::Warning(Cause::ClockDiffers, why)
+        Verdict::Warning(Cause::ClockDiffers, why)
     }
 }
 
@@ -82,7 +82,7 @@ mod tests {
             &[0, 3_600],
             &[0, 0, -3_600],
         ] {
-            assert_eq!(among(peers).check(), Readiness::Passed, "{peers:?}");
+            assert_eq!(among(peers).check(), Verdict::Passed, "{peers:?}");
         }
     }
 
@@ -96,7 +96,7 @@ mod tests {
             (&[-3_600], "3600 s ahead of", false),
             (&[0, 61, 61], "61 s behind", false),
         ] {
-            let Readiness::Warning(_, text) = among(peers).check() else {
+            let Verdict::Warning(_, text) = among(peers).check() else {
                 panic!("no warning among {peers:?}");
             };
             assert!(text.starts_with(start), "{peers:?}: {text}");

@@ -4,9 +4,9 @@
 use proto::health::Cause;
 use replica::{LinkMap, ReplicaStatus, Role};
 
-use super::Readiness;
+use super::Verdict;
 
-pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Readiness {
+pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Verdict {
     let own_id = status.ordinal;
     let voters = status.members.voters.iter().copied();
     let broken: Vec<u64> = voters.filter(|it| !links.is_whole(own_id, *it)).collect();
@@ -18,24 +18,24 @@ pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Readiness {
             && !links.is_ignored(own_id);
         return if is_recording {
             let why = format!("it records only the reports that reach it directly: {why}");
-            Readiness::Warning(Cause::LinkBroken, why)
+            Verdict::Warning(Cause::LinkBroken, why)
         } else {
             let why = format!("cut off from the majority: {why}");
-            Readiness::Failed(Cause::LinkBroken, why)
+            Verdict::Failed(Cause::LinkBroken, why)
         };
     }
     let is_leader = |node: &u64| status.leader == Some(*node);
     let is_suspect = |node: &u64| is_leader(node) || !links.is_cut_off(*node);
     let suspects: Vec<u64> = broken.into_iter().filter(is_suspect).collect();
     if suspects.is_empty() {
-        return Readiness::Passed;
+        return Verdict::Passed;
     }
     let why = describe_failures(links, status, &suspects);
     if suspects.iter().any(is_leader) {
         let why = format!("the link to the leader is broken: {why}");
-        Readiness::Failed(Cause::LinkBroken, why)
+        Verdict::Failed(Cause::LinkBroken, why)
     } else {
-        Readiness::Warning(Cause::LinkBroken, format!("a link is broken: {why}"))
+        Verdict::Warning(Cause::LinkBroken, format!("a link is broken: {why}"))
     }
 }
 

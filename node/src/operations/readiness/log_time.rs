@@ -7,24 +7,24 @@ use ledger::View;
 use proto::health::Cause;
 use witness::gate::MAX_LEAD_SECONDS;
 
-use super::Readiness;
+use super::Verdict;
 use crate::Core;
 
 /// Only warns, because reports and receipts do not depend on the log's time.
-pub(super) fn check(core: &Core) -> Readiness {
+pub(super) fn check(core: &Core) -> Verdict {
     // If the state cannot be read, the read itself ends the node.
-    let logged = core.read_here(|_, tables| View::new(tables).last_time());
+    let logged = core.read_inline(|_, tables| View::new(tables).last_time());
     let (Ok(logged), Some(now)) = (logged, core.cluster_time()) else {
-        return Readiness::Passed;
+        return Verdict::Passed;
     };
     let lead = Duration::from_millis(logged.get()).saturating_sub(now);
     if lead.as_secs() <= MAX_LEAD_SECONDS {
-        return Readiness::Passed;
+        return Verdict::Passed;
     }
     let why = format!(
         "headquarters' time is {} s ahead of the nodes' clocks and stands still; see \
          ops/runbooks/TallyLogTimeAhead.md",
         lead.as_secs()
     );
-    Readiness::Warning(Cause::LogTimeAhead, why)
+    Verdict::Warning(Cause::LogTimeAhead, why)
 }
