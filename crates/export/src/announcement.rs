@@ -95,10 +95,8 @@ impl Announcement {
         };
         let wording = Wording::read(view, summary, &ranking)?;
         let open_precincts = OpenPrecincts::read(view, summary)?;
-        let (lead_can_change, counts) = (
-            open_precincts.can_change(view, summary, &ranking)?,
-            open_precincts.counts(),
-        );
+        let lead_can_change = open_precincts.can_change(view, summary, &ranking)?;
+        let counts = open_precincts.counts();
         let delegates_can_change = open_precincts.can_change_delegates(summary);
         let can_change = lead_can_change || delegates_can_change;
         let outlook = match (can_change, wording.names_winners) {
@@ -174,16 +172,13 @@ impl Announcement {
         ranking: &Ranking,
     ) -> Result<String, Fault> {
         let wording = Wording::read(view, summary, ranking)?;
-        Ok(caucus::with_full_stops(
-            wording.sentences.iter().chain(&wording.correction),
-        ))
+        let sentences = wording.sentences.iter().chain(&wording.correction);
+        Ok(caucus::with_full_stops(sentences))
     }
 
     fn all_sentences(&self) -> impl Iterator<Item = &Sentence> {
-        self.sentences
-            .iter()
-            .chain(&self.correction)
-            .chain(&self.outlook)
+        let sentences = self.sentences.iter().chain(&self.correction);
+        sentences.chain(&self.outlook)
     }
 }
 
@@ -227,17 +222,13 @@ impl Wording {
         wording.names_winners = certified_ranking.winners() == ranking.winners();
         if wording.names_winners {
             wording.sentences = ranking.final_words();
-            wording.sentences.extend(
-                changed_units
-                    .first()
-                    .map(|_| caucus::Sentence::outcome_stands()),
-            );
+            if !changed_units.is_empty() {
+                wording.sentences.push(caucus::Sentence::outcome_stands());
+            }
         } else {
             let unit_names: Vec<String> = changed_units.into_iter().map(|unit| unit.name).collect();
-            (wording.sentences, wording.correction) = (
-                certified_ranking.words_of_certified(),
-                ranking.words_of_correction(&unit_names),
-            );
+            wording.sentences = certified_ranking.words_of_certified();
+            wording.correction = ranking.words_of_correction(&unit_names);
         }
         Ok(wording)
     }

@@ -91,11 +91,8 @@ impl Area<'_> {
 pub(crate) fn areas(publication: &Publication) -> Vec<Area<'_>> {
     let mut areas = vec![empty_area(PlaceId::STATE, &publication.issuer.state, None)];
     for district in districts(publication) {
-        areas.push(empty_area(
-            Level::District.with_id(district.as_str()),
-            district.as_str(),
-            None,
-        ));
+        let place = Level::District.with_id(district.as_str());
+        areas.push(empty_area(place, district.as_str(), None));
     }
     for county in publication.roster.counties() {
         let place = Level::County.with_id(county.id.as_str());

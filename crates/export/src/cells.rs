@@ -36,15 +36,12 @@ pub(crate) fn unit_cells(rules: &Rules, figures: &Figures, group: &GroupId) -> V
         .collect();
     if rules.award().is_some() {
         let delegates = figures.recomputed.by.get(group).to_string();
-        let (sde, recomputed) = (&figures.sde, &figures.recomputed_sde);
-        cells.push((Basis::Reported, ColumnId::SDE, sde_decimal(sde, group)));
+        let sde = sde_decimal(&figures.sde, group);
+        cells.push((Basis::Reported, ColumnId::SDE, sde));
         let result = rules.form().result().columns();
         cells.extend(result.map(|column| (Basis::Recomputed, column, delegates.clone())));
-        cells.push((
-            Basis::Recomputed,
-            ColumnId::SDE,
-            sde_decimal(recomputed, group),
-        ));
+        let recomputed_sde = sde_decimal(&figures.recomputed_sde, group);
+        cells.push((Basis::Recomputed, ColumnId::SDE, recomputed_sde));
     }
     cells
 }

@@ -49,11 +49,8 @@ pub(crate) fn check(publication: &Publication, format: Format) -> Result<(), Exp
                 place: Level::Unit.with_id(row.unit.as_str()),
                 column: Column::Fact(Fact::Standing),
             };
-            return Err(inconsistency(
-                format,
-                key,
-                "a unit is silent if and only if it has no current report",
-            ));
+            let what = "a unit is silent if and only if it has no current report";
+            return Err(inconsistency(format, key, what));
         }
     }
     let sums = sums(publication);

@@ -4,7 +4,6 @@
 //! must *meet* the expected one. Every expected fact is met exactly once, with the same text. Texts are
 //! compared, not numbers: `0.24` is not `0.2400`.
 
-use std::borrow::Cow;
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt;
@@ -181,11 +180,11 @@ pub(crate) struct ExpectedFacts<'a> {
     format: Format,
     /// Without a supplement, its facts in a file are not compared.
     supplement: Option<&'a Supplement>,
-    facts: BTreeMap<Key<'a>, ExpectedFact<'a>>,
+    facts: BTreeMap<Key<'a>, ExpectedFact>,
 }
 
-struct ExpectedFact<'a> {
-    text: Cow<'a, str>,
+struct ExpectedFact {
+    text: String,
     is_matched: Cell<bool>,
 }
 
@@ -204,18 +203,14 @@ impl<'a> ExpectedFacts<'a> {
         expected.add_header(publication);
         expected.add_outcomes(&publication.rules);
         for (unit, row) in publication.unit_rows() {
+            let place = Level::Unit.with_id(row.unit.as_str());
             expected.add_unit(unit, row);
             if format != Format::Json {
                 let is_test_line = publication.roster.is_test_line(unit);
-                expected.add_location(
-                    Level::Unit.with_id(row.unit.as_str()),
-                    area_of(unit),
-                    is_test_line,
-                );
+                expected.add_location(place, area_of(unit), is_test_line);
             }
             if let Some(figures) = row.report.figures() {
-                let rules = publication.rules.of_unit(unit);
-                expected.add_figures(Level::Unit.with_id(row.unit.as_str()), rules, figures);
+                expected.add_figures(place, publication.rules.of_unit(unit), figures);
             }
         }
         for area in areas(publication) {
@@ -224,27 +219,23 @@ impl<'a> ExpectedFacts<'a> {
         for (basis, rows) in &publication.national {
             for row in rows {
                 let column = Column::Cell(*basis, ColumnId::DELEGATES, row.group.as_str());
-                expected.add(
-                    Level::National.with_id(&row.part),
-                    column,
-                    row.delegates.to_string(),
-                );
+                expected.add(Level::National.with_id(&row.part), column, row.delegates);
             }
         }
         expected
     }
 
-    fn add(&mut self, place: PlaceId<'a>, column: Column<'a>, text: impl Into<Cow<'a, str>>) {
+    fn add(&mut self, place: PlaceId<'a>, column: Column<'a>, text: impl fmt::Display) {
         if has_fact(self.format, place, column) {
             let expected = ExpectedFact {
-                text: text.into(),
+                text: text.to_string(),
                 is_matched: Cell::new(false),
             };
             self.facts.insert(Key { place, column }, expected);
         }
     }
 
-    fn put(&mut self, place: PlaceId<'a>, fact: Fact, text: impl Into<Cow<'a, str>>) {
+    fn put(&mut self, place: PlaceId<'a>, fact: Fact, text: impl fmt::Display) {
         self.add(place, Column::Fact(fact), text);
     }
 
@@ -253,16 +244,16 @@ impl<'a> ExpectedFacts<'a> {
         self.put(whole, Fact::Election, publication.election.as_str());
         self.put(whole, Fact::Title, publication.title.as_str());
         self.put(whole, Fact::Mode, publication.mode.as_str());
-        self.put(whole, Fact::Day, publication.day.to_string());
-        self.put(whole, Fact::Generated, publication.generated.to_string());
-        self.put(whole, Fact::LogSize, publication.log.size.to_string());
+        self.put(whole, Fact::Day, publication.day);
+        self.put(whole, Fact::Generated, publication.generated);
+        self.put(whole, Fact::LogSize, publication.log.size);
         self.put(whole, Fact::LogRoot, publication.log.root.to_hex());
         self.put(whole, Fact::Build, publication.build.as_str());
         self.put(whole, Fact::RulesHash, publication.rules_hash.to_hex());
         self.put(whole, Fact::Issuer, publication.issuer.name.as_str());
         self.put(whole, Fact::ResultStatus, publication.status().as_str());
         if let Some(certified) = publication.certified {
-            self.put(whole, Fact::CertifiedAt, certified.at.to_string());
+            self.put(whole, Fact::CertifiedAt, certified.at);
         }
         let rules = &publication.rules;
         if let Some(contest) = rules.contest() {
@@ -289,10 +280,8 @@ impl<'a> ExpectedFacts<'a> {
         let Some(supplement) = self.supplement else {
             return;
         };
-        for (fact, text) in Fact::OUTCOME_FACTS
-            .into_iter()
-            .zip(supplement.outcome_cells(rules))
-        {
+        let cells = supplement.outcome_cells(rules);
+        for (fact, text) in Fact::OUTCOME_FACTS.into_iter().zip(cells) {
             if !text.is_empty() {
                 self.put(PlaceId::WHOLE, fact, text);
             }
@@ -301,11 +290,8 @@ impl<'a> ExpectedFacts<'a> {
             .parts()
             .flat_map(|contest_rules| supplement.final_winners(rules, contest_rules));
         for group in winners.filter_map(|id| rules.group(&id)) {
-            self.put(
-                Level::Group.with_id(group.id.as_str()),
-                Fact::Winner,
-                "winner",
-            );
+            let place = Level::Group.with_id(group.id.as_str());
+            self.put(place, Fact::Winner, "winner");
         }
     }
 
@@ -327,17 +313,15 @@ impl<'a> ExpectedFacts<'a> {
         let units: Vec<&UnitRow> = publication.units_of(contest_rules).collect();
         let reported = units.iter().filter(|row| row.report.figures().is_some());
         self.put(place, Fact::Name, contest.name.as_str());
-        self.put(place, Fact::Units, units.len().to_string());
-        self.put(place, Fact::Reported, reported.count().to_string());
+        self.put(place, Fact::Units, units.len());
+        self.put(place, Fact::Reported, reported.count());
         if units.len() < publication.units.len() {
             let ids = join_words(units.iter().map(|row| &row.unit));
             self.put(place, Fact::ContestUnits, ids);
         }
         for group in contest_rules.groups() {
-            if let Some(whole_group) = publication
-                .rules
-                .group(&contest_rules.whole_group(&group.id))
-            {
+            let id = contest_rules.whole_group(&group.id);
+            if let Some(whole_group) = publication.rules.group(&id) {
                 let place = Level::Group.with_id(whole_group.id.as_str());
                 self.put(place, Fact::Name, group.name.as_str());
             }
@@ -362,8 +346,8 @@ impl<'a> ExpectedFacts<'a> {
             self.put(place, Fact::Findings, join_words(&row.findings));
         }
         if let Some(head) = row.report.head() {
-            self.put(place, Fact::Seq, head.seq.to_string());
-            self.put(place, Fact::Leaf, head.leaf.to_string());
+            self.put(place, Fact::Seq, head.seq);
+            self.put(place, Fact::Leaf, head.leaf);
             self.put(place, Fact::LeafHash, head.hash.to_hex());
         }
     }
@@ -379,25 +363,21 @@ impl<'a> ExpectedFacts<'a> {
         for (cell, number) in worksheet.cells() {
             let group = cell.group.as_ref().map_or("", GroupId::as_str);
             let column = Column::Cell(Basis::Reported, cell.column, group);
-            self.add(place, column, number.to_string());
+            self.add(place, column, number);
         }
         if !is_award {
             for group in rules.groups() {
                 let result = worksheet.of_group(rules.form().result(), &group.id);
-                self.add(place, Column::Total(group.id.as_str()), result.to_string());
+                self.add(place, Column::Total(group.id.as_str()), result);
             }
             return;
         }
-        self.put(place, Fact::Undecided, recomputed.undecided.to_string());
+        self.put(place, Fact::Undecided, recomputed.undecided);
         for group in rules.groups() {
             let (id, name) = (&group.id, group.id.as_str());
             for column in rules.form().result().columns() {
-                let delegates = recomputed.by.get(id).to_string();
-                self.add(
-                    place,
-                    Column::Cell(Basis::Recomputed, column, name),
-                    delegates,
-                );
+                let column = Column::Cell(Basis::Recomputed, column, name);
+                self.add(place, column, recomputed.by.get(id));
             }
             for (basis, sdes) in [(Basis::Reported, sde), (Basis::Recomputed, recomputed_sde)] {
                 let column = Column::Cell(basis, ColumnId::SDE, name);
@@ -415,30 +395,19 @@ impl<'a> ExpectedFacts<'a> {
         if let Some(district) = area.district {
             self.put(place, Fact::Within, district.as_str());
         }
-        self.put(place, Fact::Units, counts.units.to_string());
-        self.put(place, Fact::Reported, counts.reported.to_string());
-        self.put(place, Fact::Verified, counts.verified.to_string());
-        self.put(place, Fact::Held, counts.held.to_string());
-        self.put(place, Fact::Withheld, counts.withheld.to_string());
+        self.put(place, Fact::Units, counts.units);
+        self.put(place, Fact::Reported, counts.reported);
+        self.put(place, Fact::Verified, counts.verified);
+        self.put(place, Fact::Held, counts.held);
+        self.put(place, Fact::Withheld, counts.withheld);
         self.put(place, Fact::PercentReporting, counts.percent_reporting());
         self.put(place, Fact::PercentVerified, counts.percent_verified());
         let precincts = area.precincts;
-        self.put(place, Fact::Precincts, precincts.units.to_string());
-        self.put(
-            place,
-            Fact::PrecinctsReported,
-            precincts.reported.to_string(),
-        );
-        self.put(
-            place,
-            Fact::PrecinctsConfirmed,
-            precincts.verified.to_string(),
-        );
-        self.put(
-            place,
-            Fact::PercentOfPrecincts,
-            precincts.percent_reporting(),
-        );
+        self.put(place, Fact::Precincts, precincts.units);
+        self.put(place, Fact::PrecinctsReported, precincts.reported);
+        self.put(place, Fact::PrecinctsConfirmed, precincts.verified);
+        let percent = precincts.percent_reporting();
+        self.put(place, Fact::PercentOfPrecincts, percent);
         self.add_location(place, place, area.is_test_line());
         for basis in Basis::ALL {
             for row in area_rows(publication, basis, place).unwrap_or_default() {
@@ -449,11 +418,7 @@ impl<'a> ExpectedFacts<'a> {
                     None => form.room(),
                 };
                 for (column, number) in columns.iter().zip(&row.numbers) {
-                    self.add(
-                        place,
-                        Column::Cell(basis, column.id, name),
-                        number.to_string(),
-                    );
+                    self.add(place, Column::Cell(basis, column.id, name), number);
                 }
                 if publication.rules.award().is_none() {
                     if basis == Basis::Reported && row.group.is_some() {
@@ -498,31 +463,27 @@ impl<'a> ExpectedFacts<'a> {
             return Err(self.fault(place, column, Difference::Stranger { written }));
         };
         if expected.text != written {
-            let (written, meant) = (written.to_owned(), expected.text.to_string());
+            let (written, meant) = (written.to_owned(), expected.text.clone());
             return Err(self.fault(place, column, Difference::Differs { written, meant }));
         }
         Ok(expected.is_matched.replace(true))
     }
 
-    fn get<'k>(&'k self, key: Key<'k>) -> Option<&'k ExpectedFact<'k>> {
+    fn get<'k>(&'k self, key: Key<'k>) -> Option<&'k ExpectedFact> {
         // This coercion shortens the lifetime of the map's names.
-        let facts: &'k BTreeMap<Key<'k>, ExpectedFact<'k>> = &self.facts;
+        let facts: &'k BTreeMap<Key<'k>, ExpectedFact> = &self.facts;
         facts.get(&key)
     }
 
     /// Returns an error for the first expected fact that is not in the file.
     pub(crate) fn check_complete(&self) -> Result<(), ExportFault> {
-        match self
-            .facts
-            .iter()
-            .find(|(_, expected)| !expected.is_matched.get())
-        {
-            None => Ok(()),
-            Some((key, expected)) => {
-                let meant = expected.text.to_string();
-                Err(self.fault(key.place, key.column, Difference::Missing { meant }))
+        for (key, expected) in &self.facts {
+            if !expected.is_matched.get() {
+                let meant = expected.text.clone();
+                return Err(self.fault(key.place, key.column, Difference::Missing { meant }));
             }
         }
+        Ok(())
     }
 
     /// An error at a cell of this format's file.

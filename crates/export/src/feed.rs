@@ -143,10 +143,8 @@ impl<'a> Page<'a> {
     ) -> Self {
         let mut units: BTreeMap<&UnitId, Vec<(LeafIndex, ChangeKind, u64)>> = BTreeMap::new();
         for change in changes {
-            units
-                .entry(&change.unit)
-                .or_default()
-                .push((change.leaf, change.kind, change.time));
+            let unit_changes = units.entry(&change.unit).or_default();
+            unit_changes.push((change.leaf, change.kind, change.time));
         }
         let pools = changed_pools(publication, changes);
         for row in &publication.units {
@@ -156,10 +154,8 @@ impl<'a> Page<'a> {
             };
             let unit_changes = units.entry(&row.unit).or_default();
             for (leaf, time) in leaves {
-                if !unit_changes
-                    .iter()
-                    .any(|(other, kind, _)| other == leaf && kind.changes_pool())
-                {
+                let mut known = unit_changes.iter();
+                if !known.any(|(other, kind, _)| other == leaf && kind.changes_pool()) {
                     unit_changes.push((*leaf, ChangeKind::PoolMoved, *time));
                 }
             }

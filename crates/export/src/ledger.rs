@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use caucus::{Basis, NationalDelegates, Roster, Rules, Unit};
+use caucus::{Basis, NationalDelegates, Roster, Rules, Standing, Unit};
 use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
 use merkle::LeafIndex;
 use receipt::ElectionKind;
@@ -79,11 +79,8 @@ impl Publication {
     /// The delegates of a count that no group has.
     pub(crate) fn national_open(&self) -> Option<u64> {
         self.rules.delegation()?;
-        Some(
-            caucus::national(&self.rules, self.results.get(&Basis::Reported)?)?
-                .open()
-                .get(),
-        )
+        let results = self.results.get(&Basis::Reported)?;
+        Some(caucus::national(&self.rules, results)?.open().get())
     }
 }
 
@@ -128,12 +125,8 @@ pub fn logged(changes: &[LeafChange], roster: &Roster) -> Vec<LoggedChange> {
 /// The changes of one unit by a leaf, as the feed names them.
 pub fn change_kinds(change: &UnitChange) -> BTreeSet<ChangeKind> {
     let events = change.deeds.iter().filter_map(|event| kind_of(*event));
-    events
-        .chain(standing_change(
-            change.before.standing,
-            change.after.standing,
-        ))
-        .collect()
+    let standing = standing_change(change.before.standing, change.after.standing);
+    events.chain(standing).collect()
 }
 
 /// The changes of each unit in the scope of a publish or hold.
@@ -177,8 +170,7 @@ fn scope_changes(change: &LeafChange, roster: &Roster, leaf: LeafIndex) -> Vec<L
 }
 
 /// The change to a new standing, if there is one.
-fn standing_change(before: caucus::Standing, after: caucus::Standing) -> Option<ChangeKind> {
-    use caucus::Standing;
+fn standing_change(before: Standing, after: Standing) -> Option<ChangeKind> {
     if before == after {
         return None;
     }

@@ -23,12 +23,10 @@ const COUNTY_SUFFIXES: [&str; 8] = [
 static STATES: LazyLock<Vec<State>> = LazyLock::new(|| {
     let list: Vec<(String, Vec<(String, String)>)> =
         serde_json::from_str(include_str!("gen/counties.json")).unwrap_or_default();
+    let by_name = |(code, name): (String, String)| (name_key(&name), code);
     let states = list.into_iter().map(|(name, counties)| State {
         name,
-        codes: (counties
-            .into_iter()
-            .map(|(code, name)| (name_key(&name), code)))
-        .collect(),
+        codes: counties.into_iter().map(by_name).collect(),
     });
     states.collect()
 });
@@ -84,13 +82,8 @@ impl Map {
         if counties.len() < 2 {
             return Err(NoMap::OneCounty);
         }
-        let county_keys: Vec<CountyKey> = counties.iter().map(|it| CountyKey::new(it)).collect();
-        let match_count = |state: &State| {
-            county_keys
-                .iter()
-                .filter_map(|it| state.fips_code(it))
-                .count()
-        };
+        let keys: Vec<CountyKey> = counties.iter().map(|it| CountyKey::new(it)).collect();
+        let match_count = |state: &State| keys.iter().filter_map(|it| state.fips_code(it)).count();
         let best_count = STATES.iter().map(match_count).max().unwrap_or(0);
         let best_states: Vec<&'static State> = STATES
             .iter()
@@ -105,7 +98,7 @@ impl Map {
             _ => return Err(NoMap::NoState),
         };
         let (mut outlines, mut names) = (BTreeMap::new(), Vec::new());
-        for (county, county_key) in counties.iter().zip(&county_keys) {
+        for (county, county_key) in counties.iter().zip(&keys) {
             match state.fips_code(county_key) {
                 None => names.push(county.name.clone()),
                 Some(code) if outlines.values().any(|other| *other == code) => {

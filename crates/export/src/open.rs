@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Dispute, OpenReason, Prospect, Ranking, Standing, TotalsError, Unit, UnitId, UnitState,
+    Dispute, OpenReason, Prospect, Ranking, Rules, Standing, TotalsError, Unit, UnitId, UnitState,
     Worksheet,
 };
 use ledger::{Fault, Table, Tables, View};
@@ -34,17 +34,15 @@ impl OpenPrecincts {
             if !open.contains_key(&unit.id) {
                 let is_shown = ![OpenReason::Missing, OpenReason::Unpublished].contains(&reason);
                 let sheet = is_shown
-                    .then(|| sheet_of(view, summary, &unit))
+                    .then(|| current_sheet(view, &unit.id, summary.rules()))
                     .transpose()?
                     .flatten();
-                open.insert(
-                    unit.id.clone(),
-                    OpenPrecinct {
-                        unit,
-                        reason,
-                        sheet,
-                    },
-                );
+                let precinct = OpenPrecinct {
+                    unit,
+                    reason,
+                    sheet,
+                };
+                open.insert(precinct.unit.id.clone(), precinct);
             }
         }
         Ok(Self(open))
@@ -81,12 +79,8 @@ impl OpenPrecincts {
         other_units: impl Iterator<Item = UnitState<'a>>,
     ) -> Result<Vec<Prospect>, Fault> {
         let other_units = other_units.filter(|it| self.reason(&it.unit.id).is_none());
-        caucus::prospects(
-            summary.rules(),
-            &summary.roster,
-            other_units.chain(self.states()),
-        )
-        .map_err(too_large)
+        let units = other_units.chain(self.states());
+        caucus::prospects(summary.rules(), &summary.roster, units).map_err(too_large)
     }
 
     pub(crate) fn counts(&self) -> BTreeMap<OpenReason, u64> {
@@ -114,13 +108,9 @@ impl OpenPrecincts {
         let Some(results) = summary.results() else {
             return Ok(false);
         };
+        let contest = (summary.rules(), &*summary.roster);
         let can_change = |states: &[UnitState<'_>]| {
-            caucus::can_change(
-                (summary.rules(), &summary.roster),
-                (ranking, results),
-                states,
-            )
-            .map_err(too_large)
+            caucus::can_change(contest, (ranking, results), states).map_err(too_large)
         };
         let mut states: Vec<UnitState<'_>> = self.states().collect();
         let is_changeable = can_change(&states)?;
@@ -129,12 +119,10 @@ impl OpenPrecincts {
         }
         // In a caucus any other sheet may lack a game of chance.
         let mut other_units = Vec::new();
-        for unit in summary
-            .roster
-            .precincts()
-            .filter(|it| self.reason(&it.id).is_none())
-        {
-            other_units.push((unit, sheet_of(view, summary, unit)?));
+        for unit in summary.roster.precincts() {
+            if self.reason(&unit.id).is_none() {
+                other_units.push((unit, current_sheet(view, &unit.id, summary.rules())?));
+            }
         }
         states.extend(other_units.iter().map(|(unit, sheet)| UnitState {
             unit,
@@ -153,14 +141,12 @@ const fn too_large(_: TotalsError) -> Fault {
     }
 }
 
-fn sheet_of<T: Tables>(
+/// The part of a unit's current report that these rules cover.
+pub(crate) fn current_sheet<T: Tables>(
     view: &View<'_, T>,
-    summary: &Summary,
-    unit: &Unit,
+    unit: &UnitId,
+    rules: &Rules,
 ) -> Result<Option<Worksheet>, Fault> {
-    let sheet = view.head(&unit.id)?.map(|head| view.figures_of(&head));
-    Ok(sheet
-        .transpose()?
-        .flatten()
-        .and_then(|it| it.part(summary.rules())))
+    let sheet = view.head(unit)?.map(|head| view.figures_of(&head));
+    Ok(sheet.transpose()?.flatten().and_then(|it| it.part(rules)))
 }

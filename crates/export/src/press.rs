@@ -84,12 +84,8 @@ fn write(publication: &Publication, supplement: &Supplement) -> Result<Vec<u8>, 
     let headings = columns.iter().map(|column| column.heading.as_str());
     let headings = FIRST_HEADINGS.into_iter().chain(headings);
     let contest = publication.rules.contest().map(|_| CONTEST_HEADING);
-    table.write_record(
-        headings
-            .chain(LAST_HEADINGS)
-            .chain(contest)
-            .chain(EXTRA_HEADINGS),
-    )?;
+    let headings = headings.chain(LAST_HEADINGS).chain(contest);
+    table.write_record(headings.chain(EXTRA_HEADINGS))?;
     let units: Vec<UnitWithRow<'_>> = publication.precincts().collect();
     let mut areas: BTreeMap<(&str, PlaceId<'_>), Vec<UnitWithRow<'_>>> = BTreeMap::new();
     for (unit, row) in &units {
@@ -102,21 +98,15 @@ fn write(publication: &Publication, supplement: &Supplement) -> Result<Vec<u8>, 
         let extra = extra_cells(publication, supplement, place, units);
         table.write_record(cells.iter().chain(&edition_cells).chain(&extra))
     };
-    write_row(
-        area_row(publication, &columns, ("", PlaceId::STATE), &units),
-        PlaceId::STATE,
-        &units,
-    )?;
+    let total_row = area_row(publication, &columns, ("", PlaceId::STATE), &units);
+    write_row(total_row, PlaceId::STATE, &units)?;
     for (area, units) in &areas {
         write_row(area_row(publication, &columns, *area, units), area.1, units)?;
     }
     for ((name, place), units) in &areas {
         for unit in units {
-            write_row(
-                unit_row(&publication.rules, &columns, name, *unit),
-                *place,
-                &[*unit],
-            )?;
+            let row = unit_row(&publication.rules, &columns, name, *unit);
+            write_row(row, *place, &[*unit])?;
         }
     }
     let table = table
@@ -303,13 +293,10 @@ fn edition_cells(publication: &Publication) -> impl Iterator<Item = String> {
         Mode::Live => publication.official().to_string(),
     };
     let contest = publication.rules.contest();
-    [
-        as_name("Election", &publication.title),
-        status,
-        publication.generated.to_string(),
-    ]
-    .into_iter()
-    .chain(contest.map(|contest| as_name(CONTEST_HEADING, &contest.name)))
+    let title = as_name("Election", &publication.title);
+    [title, status, publication.generated.to_string()]
+        .into_iter()
+        .chain(contest.map(|contest| as_name(CONTEST_HEADING, &contest.name)))
 }
 
 /// Adds up every column of whole numbers, for each level of rows. Each sum must be that of the published sheets.
@@ -319,10 +306,8 @@ fn check_sums(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault>
     let records: Vec<csv::StringRecord> = table.records().collect::<Result<_, _>>()?;
     if let Some(contest) = publication.rules.contest() {
         let name = as_name(CONTEST_HEADING, &contest.name);
-        if records
-            .iter()
-            .any(|it| it.iter().nth_back(EXTRA_HEADINGS.len()) != Some(&name))
-        {
+        let mut rows = records.iter();
+        if rows.any(|it| it.iter().nth_back(EXTRA_HEADINGS.len()) != Some(&name)) {
             return Err(PressFault::Differs(CONTEST_HEADING.to_owned()));
         }
     }
@@ -338,19 +323,15 @@ fn check_sums(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault>
     } in columns.iter().filter(|it| it.column != TOTAL_COLUMN)
     {
         let differs = || PressFault::Differs(heading.clone());
-        let index = headings
-            .iter()
-            .position(|it| it == heading)
-            .ok_or_else(differs)?;
+        let index = headings.iter().position(|it| it == heading);
+        let index = index.ok_or_else(differs)?;
         let expected: u128 = sheets
             .iter()
             .map(|sheet| u128::from(sheet.number(*column, *group)))
             .sum();
         let has_sums = group.is_some() || publication.rules.has_total_of(*column);
-        for level in ["Precinct"]
-            .into_iter()
-            .chain(["Total", "County"].into_iter().filter(|_| has_sums))
-        {
+        let sum_levels = ["Total", "County"].into_iter().filter(|_| has_sums);
+        for level in ["Precinct"].into_iter().chain(sum_levels) {
             let rows = records.iter().filter(|record| record.get(0) == Some(level));
             let cells = rows
                 .filter_map(|record| record.get(index))

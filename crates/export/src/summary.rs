@@ -11,6 +11,7 @@ use ledger::{Fault, Release, Tables, UnitSummary, View};
 
 use crate::night::Shown;
 use crate::official::Official;
+use crate::open::current_sheet;
 use crate::progress::Progress;
 
 /// What a report adds to each group's total, and its sheet.
@@ -92,11 +93,9 @@ impl Summary {
         }
         let mut reported = contest_units.filter(|it| it.standing != Standing::Silent);
         let is_corrected = view.certification()?.map(|it| it.is_corrected);
+        let is_any_withheld = reported.any(|it| it.release == Release::Withheld);
         Ok(Some(Self {
-            official: Official::new(
-                is_corrected,
-                reported.any(|it| it.release == Release::Withheld),
-            ),
+            official: Official::new(is_corrected, is_any_withheld),
             withdrawn: view.withdrawn_groups()?,
             rules,
             roster,
@@ -129,12 +128,8 @@ impl Summary {
 
     /// The ranking of the whole contest. `None` for several contests, and for the public under an embargo.
     pub fn ranking(&self) -> Option<Ranking> {
-        let ranking = Ranking::of_contest(
-            (&self.rules, &self.roster),
-            self.results()?,
-            &self.withdrawn,
-            self.doubted_sheets(),
-        )?;
+        let (contest, doubted) = ((self.rules(), &*self.roster), self.doubted_sheets());
+        let ranking = Ranking::of_contest(contest, self.results()?, &self.withdrawn, doubted)?;
         Some(ranking.omitting_reports(self.progress.unpublished > 0))
     }
 
@@ -172,10 +167,8 @@ impl Summary {
         let rows = rows.map_or(&[][..], Vec::as_slice);
         let ranking = Ranking::of_area(&self.rules, rows, &self.withdrawn)?;
         let ranking = ranking.omitting_reports(self.progress.unpublished > 0);
-        Some(ranking.doubting_sheets(
-            &self.rules,
-            self.doubted_sheets().filter(|(unit, ..)| is_inside(unit)),
-        ))
+        let doubted = self.doubted_sheets().filter(|(unit, ..)| is_inside(unit));
+        Some(ranking.doubting_sheets(&self.rules, doubted))
     }
 
     fn doubted_sheets(
@@ -208,17 +201,14 @@ fn valued_sheet<T: Tables>(
     roster: &Roster,
     rules: &Rules,
 ) -> Result<Option<ValuedSheet>, Fault> {
-    let sheet = view.head(&unit.id)?.map(|head| view.figures_of(&head));
-    let sheet = sheet.transpose()?.flatten().and_then(|it| it.part(rules));
+    let sheet = current_sheet(view, &unit.id, rules)?;
     // Only a satellite's worth depends on other units.
     let totals = match unit.kind {
         caucus::Kind::Precinct { .. } => caucus::Totals::default(),
         caucus::Kind::Satellite { .. } => view.totals(Basis::Reported)?,
     };
     Ok(sheet.map(|sheet| {
-        (
-            caucus::unit_sdes(unit, &sheet, &totals, roster, rules),
-            sheet,
-        )
+        let sdes = caucus::unit_sdes(unit, &sheet, &totals, roster, rules);
+        (sdes, sheet)
     }))
 }

@@ -41,11 +41,8 @@ pub(crate) fn read(
     let keys = keys.map(|name| header.iter().position(|heading| heading == name));
     let mut record = csv::StringRecord::new();
     while table.read_record(&mut record).map_err(unreadable)? {
-        let [unit, level, place, basis, group, column_id, figure] = keys.map(|column| {
-            column
-                .and_then(|column| record.get(column))
-                .unwrap_or_default()
-        });
+        let [unit, level, place, basis, group, column_id, figure] =
+            keys.map(|index| index.and_then(|it| record.get(it)).unwrap_or_default());
         let place = match unit {
             "" => place_of(level, place).ok_or_else(|| unexpected(level))?,
             unit => Level::Unit.with_id(unit),

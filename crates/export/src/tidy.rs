@@ -92,20 +92,14 @@ pub(crate) fn write(
         ..CsvRow::default()
     };
     for area in areas(publication) {
-        let row = area_row(
-            publication,
-            supplement,
-            &area,
-            base_row(area.place.level.as_str(), area.place.id),
-        );
+        let row = base_row(area.place.level.as_str(), area.place.id);
+        let row = area_row(publication, supplement, &area, row);
         let mut figures = Vec::new();
         for basis in Basis::ALL {
             for row in area_rows(publication, basis, area.place).unwrap_or_default() {
                 let group = row.group.as_ref().map_or("", GroupId::as_str);
-                figures.extend(group_figures(
-                    group,
-                    area_cells(&publication.rules, basis, row),
-                ));
+                let cells = area_cells(&publication.rules, basis, row);
+                figures.extend(group_figures(group, cells));
             }
         }
         write_rows(&mut table, row, figures)?;

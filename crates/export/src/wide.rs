@@ -17,6 +17,7 @@ use caucus::{Column, Rules, Unit};
 
 use crate::cells::unit_cells;
 use crate::facts::{Fact, certified_at, join_words};
+use crate::names::as_text;
 use crate::place::area_of;
 use crate::publication::{Figures, Publication, UnitRow};
 use crate::supplement::Supplement;
@@ -51,9 +52,7 @@ pub(crate) fn write(
         .chain(headings.iter().map(String::as_str));
     let header = header.chain(["result_status", "certified_at", "test_line", "fips_code"]);
     table.write_record(header.chain(Fact::OUTCOME_FACTS.map(Fact::as_str)))?;
-    let outcome = supplement
-        .outcome_cells(rules)
-        .map(|it| crate::names::as_text(&it));
+    let outcome = supplement.outcome_cells(rules).map(|it| as_text(&it));
     let status = [publication.status().to_string(), certified_at(publication)];
     for (unit, row) in publication.unit_rows() {
         let figures = match row.report.figures() {
@@ -66,12 +65,8 @@ pub(crate) fn write(
         let test_line = publication.roster.is_test_line(unit).then_some("true");
         let location =
             [test_line, supplement.fips(area_of(unit))].map(|it| it.unwrap_or_default().to_owned());
-        table.write_record(
-            cells
-                .chain(status.clone())
-                .chain(location)
-                .chain(outcome.clone()),
-        )?;
+        let cells = cells.chain(status.clone()).chain(location);
+        table.write_record(cells.chain(outcome.clone()))?;
     }
     table
         .into_inner()
@@ -115,7 +110,7 @@ fn unit_facts(publication: &Publication, unit: &Unit, row: &UnitRow) -> [String;
         publication.log.size.to_string(),
         row.unit.to_string(),
         unit.kind.as_str().to_owned(),
-        crate::names::as_text(&unit.name),
+        as_text(&unit.name),
         unit.kind.area().to_owned(),
         row.report.published().to_string(),
         row.standing.to_string(),

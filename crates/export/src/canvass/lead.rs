@@ -146,12 +146,8 @@ pub(super) fn area_outlooks<T: Tables>(
                 let headline = ranking
                     .as_ref()
                     .map(|it| Announcement::text_without_outlook(view, summary, it));
-                areas.statewide = Lead::new(
-                    rules,
-                    ranking.zip(headline.transpose()?),
-                    prospect,
-                    &area_units,
-                );
+                let result = ranking.zip(headline.transpose()?);
+                areas.statewide = Lead::new(rules, result, prospect, &area_units);
                 areas.can_change = prospect.can_change;
             }
             OutlookArea::District(id) => {
@@ -204,17 +200,12 @@ impl Lead {
         units: &AreaUnits<'_>,
     ) -> Self {
         let outlook = &prospect.outlook;
-        let reported = || {
-            units
-                .by_id
-                .values()
-                .filter(|it| it.unit_view.head.is_some())
-        };
-        if reported().next().is_none() {
+        let records = units.by_id.values();
+        let mut reported = records.filter(|it| it.unit_view.head.is_some());
+        if reported.clone().next().is_none() {
             return Self::without_leader("No precinct has reported.");
         }
-        let Some((ranking, headline)) = result.filter(|_| reported().any(|unit| unit.is_shown))
-        else {
+        let Some((ranking, headline)) = result.filter(|_| reported.any(|it| it.is_shown)) else {
             return Self::without_leader("No figures are published.");
         };
         let (leaders, margin) = ranking.first();

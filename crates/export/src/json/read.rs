@@ -66,8 +66,8 @@ pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), Exp
             "outcome" => checker.check_outcome(&parse(value)?)?,
             "groups" => {
                 for group in parse::<Vec<Object<'_>>>(value)? {
-                    checker
-                        .check_place(Level::Group.with_id(group.str_member("group")?), &group)?;
+                    let place = Level::Group.with_id(group.str_member("group")?);
+                    checker.check_place(place, &group)?;
                 }
             }
             "areas" => {
@@ -84,11 +84,8 @@ pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), Exp
             }
             "national" => {
                 for (basis, row) in rows(value)? {
-                    checker.check_row(
-                        Level::National.with_id(row.str_member("part")?),
-                        basis,
-                        &row,
-                    )?;
+                    let place = Level::National.with_id(row.str_member("part")?);
+                    checker.check_row(place, basis, &row)?;
                 }
             }
             name => checker.check_fact(PlaceId::WHOLE, name, value)?,
@@ -219,29 +216,24 @@ impl FactChecker<'_, '_> {
         value: &RawValue,
     ) -> Result<(), ExportFault> {
         if place.level == Level::Group && (name, value.get()) == ("withdrawn", "true") {
-            return self
-                .0
-                .check_fact(place, Column::Fact(Fact::Candidacy), name);
+            let column = Column::Fact(Fact::Candidacy);
+            return self.0.check_fact(place, column, name);
         }
         let Some(fact) = Fact::parse(name) else {
             // Every other member is a number of the room.
             return self.check_figure(place, Basis::Reported, "", name, value);
         };
-        let column = Column::Fact(fact);
-        match value.get() {
-            "null" | "[]" => Ok(()),
-            word @ ("true" | "false") => self.0.check_fact(place, column, word),
-            _ if fact == Fact::Elected => {
-                self.0
-                    .check_fact(place, column, &parse::<Vec<String>>(value)?.join("; "))
-            }
-            _ if fact.is_number() => self.0.check_fact(place, column, digits(value)?),
+        let text = match value.get() {
+            "null" | "[]" => return Ok(()),
+            word @ ("true" | "false") => word,
+            _ if fact == Fact::Elected => &parse::<Vec<String>>(value)?.join("; "),
+            _ if fact.is_number() => digits(value)?,
             _ if matches!(fact, Fact::Marks | Fact::Findings) => {
-                let words: Vec<&str> = parse(value)?;
-                self.0.check_fact(place, column, &words.join(" "))
+                &parse::<Vec<&str>>(value)?.join(" ")
             }
-            _ => self.0.check_fact(place, column, &parse::<String>(value)?),
-        }
+            _ => &parse::<String>(value)?,
+        };
+        self.0.check_fact(place, Column::Fact(fact), text)
     }
 }
 

@@ -138,11 +138,7 @@ struct Numbers(Vec<(ColumnId, u64)>);
 
 impl Serialize for Numbers {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_map(
-            self.0
-                .iter()
-                .map(|(column, number)| (column.as_str(), number)),
-        )
+        serializer.collect_map(self.0.iter().map(|(id, number)| (id.as_str(), number)))
     }
 }
 
@@ -226,9 +222,7 @@ pub(crate) fn write(
         rules_hash: publication.rules_hash.to_hex(),
         log: log(publication.log),
         result_status: publication.status().as_str(),
-        certified_at: publication
-            .certified
-            .map(|certified| certified.at.to_string()),
+        certified_at: publication.certified.map(|it| it.at.to_string()),
         outcome: supplement.outcome(&publication.rules).map(|it| Outcome {
             stage: it.stage,
             text: it.text(),
@@ -272,12 +266,8 @@ fn area_row<'a>(
     let counts = area.counts;
     let results = Basis::ALL.into_iter().filter_map(|basis| {
         let rows = area_rows(publication, basis, area.place)?;
-        Some((basis.as_str(), {
-            let rows = rows
-                .iter()
-                .map(|result_row| row(&publication.rules, result_row));
-            rows.collect()
-        }))
+        let rows = rows.iter().map(|it| row(&publication.rules, it));
+        Some((basis.as_str(), rows.collect()))
     });
     AreaRow {
         level: area.place.level.as_str(),

@@ -106,11 +106,7 @@ impl<'a> Contest<'a> {
         let (award, (reported, total)) = (self.rules.award(), self.unit_counts());
         let has_candidates = !self.rules.is_question();
         let (groups, method) = (self.rules.groups().iter(), self.rules.method());
-        let threshold = self
-            .rules
-            .method_in_words()
-            .pop()
-            .filter(|_| !has_candidates);
+        let threshold = self.rules.method_in_words().pop();
         let variation = variation(method, has_candidates).filter(|_| award.is_none());
         let other_variation = || match award {
             Some(_) => "caucus-alignment-viability".to_owned(),
@@ -126,16 +122,13 @@ impl<'a> Contest<'a> {
                 Some(heading) => format!("contest-{}", heading.id),
                 None => "contest-preference".to_owned(),
             },
-            name: self
-                .rules
-                .contest()
-                .map_or_else(|| self.rules.title(), |it| &it.name),
+            name: contest_name(self.rules),
             election_district_id: self
                 .own_district()
                 .map_or_else(|| STATE_ID.to_owned(), gp_id),
             votes_allowed: has_candidates.then(|| method.marks().into()),
             number_elected: (method.seats() > 1).then(|| method.seats().into()),
-            passage_threshold: threshold.map(text),
+            passage_threshold: threshold.filter(|_| !has_candidates).map(text),
             vote_variation: variation.unwrap_or("other"),
             other_vote_variation: variation.is_none().then(other_variation),
             primary_party_ids: has_candidates.then_some([PARTY_ID]),
@@ -169,12 +162,8 @@ impl<'a> Contest<'a> {
         // The contest's district has all its units, so it has the sums of the state.
         let district = self.own_district().map(|place| (place, PlaceId::STATE));
         for (place, sum_place) in areas.chain(district) {
-            let result_rows =
-                area_rows(self.publication, Basis::Reported, sum_place).unwrap_or_default();
-            if let Some(row) = result_rows
-                .iter()
-                .find(|row| row.group.as_ref() == Some(group))
-            {
+            let rows = area_rows(self.publication, Basis::Reported, sum_place).unwrap_or_default();
+            if let Some(row) = rows.iter().find(|row| row.group.as_ref() == Some(group)) {
                 let result = has_no_award.then(|| row.sde.decimal(0));
                 let cells = area_cells(rules, Basis::Reported, row);
                 counts.extend(vote_counts(place, cells, result));
@@ -185,15 +174,17 @@ impl<'a> Contest<'a> {
                 let place = Level::Unit.with_id(row.unit.as_str());
                 let result = figures.worksheet.of_group(rules.form().result(), group);
                 let result = has_no_award.then(|| result.to_string());
-                counts.extend(vote_counts(
-                    place,
-                    unit_cells(rules, figures, group),
-                    result,
-                ));
+                let cells = unit_cells(rules, figures, group);
+                counts.extend(vote_counts(place, cells, result));
             }
         }
         counts
     }
+}
+
+/// The name of a contest, or the title of an election without contests.
+pub(super) fn contest_name(rules: &Rules) -> &str {
+    rules.contest().map_or_else(|| rules.title(), |it| &it.name)
 }
 
 /// `None` if the standard's word would lose the threshold. Only a question has a field of its own for it.

@@ -179,9 +179,7 @@ pub(super) struct VoteCounts<'a> {
 impl Text {
     /// The first text.
     pub(super) fn content(&self) -> &str {
-        self.text
-            .first()
-            .map_or("", |string| string.content.as_str())
+        self.text.first().map_or("", |string| &string.content)
     }
 }
 

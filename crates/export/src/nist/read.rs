@@ -134,11 +134,9 @@ impl FactChecker<'_, '_> {
         self.check(place, Fact::Standing, statuses.standing())?;
         let marks = Mark::ALL.into_iter();
         let marks = join_words(marks.filter(|mark| statuses.status_of(mark.as_str()).is_some()));
-        self.check_optional(
-            place,
-            Fact::Marks,
-            Some(marks).filter(|marks| !marks.is_empty()),
-        )?;
+        if !marks.is_empty() {
+            self.check(place, Fact::Marks, &marks)?;
+        }
         if let Some(registered) = gp_unit.voters_registered {
             self.0
                 .check_repeated(place, row_column("", REGISTERED)?, &registered.to_string())?;
@@ -157,24 +155,15 @@ impl FactChecker<'_, '_> {
         self.check(whole, Fact::Day, &election.start_date)?;
         self.0
             .check_repeated(whole, Column::Fact(Fact::Day), &election.end_date)?;
-        self.check_optional(
-            whole,
-            Fact::Election,
-            identifier_value(&election.external_identifier, ELECTION),
-        )?;
+        let id = identifier_value(&election.external_identifier, ELECTION);
+        self.check_optional(whole, Fact::Election, id)?;
         for candidate in &election.candidate {
             let group = Level::Group.with_id(group_of(&candidate.id)?);
             self.check(group, Fact::Name, candidate.ballot_name.content())?;
-            self.check_optional(
-                group,
-                Fact::Candidacy,
-                candidate.pre_election_status.as_deref(),
-            )?;
-            self.check_optional(
-                group,
-                Fact::Winner,
-                candidate.post_election_status.as_deref(),
-            )?;
+            let candidacy = candidate.pre_election_status.as_deref();
+            self.check_optional(group, Fact::Candidacy, candidacy)?;
+            let outcome = candidate.post_election_status.as_deref();
+            self.check_optional(group, Fact::Winner, outcome)?;
         }
         for ballots in &election.ballot_counts {
             let place = parse_gp_id(&ballots.gp_unit_id)?;
@@ -236,11 +225,8 @@ impl FactChecker<'_, '_> {
     /// The group of a selection. An answer to a ballot measure has its name here, not with the candidates.
     fn group<'s>(&self, selection: &'s Selection<'_>) -> Result<&'s str, ExportFault> {
         let local_id = selection.id.strip_prefix("sel-");
-        match (
-            selection.candidate_ids.as_slice(),
-            &selection.answer,
-            local_id,
-        ) {
+        let candidates = selection.candidate_ids.as_slice();
+        match (candidates, &selection.answer, local_id) {
             ([candidate], None, _) => group_of(candidate),
             ([], Some(answer), Some(group)) => {
                 self.check(Level::Group.with_id(group), Fact::Name, answer.content())?;
@@ -254,16 +240,14 @@ impl FactChecker<'_, '_> {
         for selection in &contest.contest_selection {
             let group = self.group(selection)?;
             for cell in &selection.vote_counts {
-                let column = if cell.r#type == "total" {
-                    Column::Total(group)
-                } else {
-                    let name = if cell.r#type == EARLY {
-                        EARLY
-                    } else {
-                        &cell.other_type
-                    };
-                    let column = column_of(name).ok_or_else(|| unexpected(name))?;
-                    Column::Cell(Basis::Reported, column, group)
+                let cell_column = |name: &str| {
+                    let column = column_of(name).ok_or_else(|| unexpected(name));
+                    column.map(|column| Column::Cell(Basis::Reported, column, group))
+                };
+                let column = match cell.r#type.as_str() {
+                    "total" => Column::Total(group),
+                    EARLY => cell_column(EARLY)?,
+                    _ => cell_column(&cell.other_type)?,
                 };
                 let (gp_unit_id, count) = (&cell.gp_unit_id, cell.count.get());
                 // The sums of a contest's district are those of the state, which come before them.

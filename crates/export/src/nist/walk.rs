@@ -186,15 +186,13 @@ impl<'a> Walk<'a> {
         };
         for (field, other) in OTHER_FIELDS {
             let mismatch = match (text(field).as_deref(), text(other)) {
-                (Some("other"), None) => Some(OtherMismatch::Missing),
-                (Some("other"), Some(what)) if what.trim().is_empty() => {
-                    Some(OtherMismatch::Missing)
-                }
-                (Some("other"), Some(_)) | (_, None) => None,
-                (_, Some(_)) => Some(OtherMismatch::Unexpected),
+                (Some("other"), None) => OtherMismatch::Missing,
+                (Some("other"), Some(what)) if what.trim().is_empty() => OtherMismatch::Missing,
+                (Some("other"), Some(_)) | (_, None) => continue,
+                (_, Some(_)) => OtherMismatch::Unexpected,
             };
-            self.other_mismatches
-                .extend(mismatch.map(|mismatch| (format!("{class}.{other}"), mismatch)));
+            let place = format!("{class}.{other}");
+            self.other_mismatches.push((place, mismatch));
         }
         if let Some(id) = text("@id") {
             self.ids.push((id, class.clone()));

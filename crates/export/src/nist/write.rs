@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use caucus::{Cell, ColumnId, Kind, Rules, Standing, Unit};
 
-use super::contests::Contest;
+use super::contests::{Contest, contest_name};
 use super::output::{
     OutputBallotCounts, OutputElection, OutputGpUnit, OutputIdentifier, OutputReport, OutputStatus,
     Party,
@@ -36,7 +36,7 @@ pub(crate) fn write(
     };
     let units = publication.unit_rows();
     let units = units.map(|(roster_unit, row)| unit(&publication.rules, roster_unit, row));
-    let log = publication.log;
+    let (log, rules_hash) = (publication.log, publication.rules_hash.to_hex());
     let report = OutputReport {
         format: "precinct-level",
         generated_date: publication.generated.to_string(),
@@ -45,11 +45,7 @@ pub(crate) fn write(
         sequence_start: 1,
         sequence_end: 1,
         status: status(publication, state_counts.reported == state_counts.units),
-        vendor_application_id: format!(
-            "{} rules-sha256={}",
-            publication.build,
-            publication.rules_hash.to_hex()
-        ),
+        vendor_application_id: format!("{} rules-sha256={rules_hash}", publication.build),
         is_test: publication.mode == Mode::Rehearsal,
         test_type,
         notes: notes(publication) + &outcomes(&publication.rules, supplement),
@@ -121,13 +117,8 @@ fn notes(publication: &Publication) -> String {
 /// The standard has no field for whether a question has passed, or for a seat that is not filled.
 fn outcomes(rules: &Rules, supplement: &Supplement) -> String {
     let lines = rules.parts().filter_map(|contest_rules| {
-        let name = contest_rules
-            .contest()
-            .map_or_else(|| contest_rules.title(), |it| &it.name);
-        Some(format!(
-            "\n{name}: {}",
-            supplement.outcome(contest_rules)?.text()
-        ))
+        let text = supplement.outcome(contest_rules)?.text();
+        Some(format!("\n{}: {text}", contest_name(contest_rules)))
     });
     lines.collect()
 }
@@ -157,10 +148,9 @@ fn area_unit<'a>(
         Level::County => {
             let is_fips = place.id.len() == 5 && place.id.bytes().all(|byte| byte.is_ascii_digit());
             let mut ids = id(if is_fips { "fips" } else { "state-level" });
-            ids.extend(
-                fips.filter(|_| !is_fips)
-                    .map(|code| identifier("fips", code)),
-            );
+            if !is_fips {
+                ids.extend(fips.map(|code| identifier("fips", code)));
+            }
             ("county", None, ids)
         }
         Level::Pool => ("other", Some(POOL), id("state-level")),
@@ -229,11 +219,7 @@ fn statuses(rules: &Rules, row: &UnitRow) -> Vec<OutputStatus> {
     let columns: Vec<ColumnId> = columns
         .chain(rules.award().map(|_| ColumnId::SDE))
         .collect();
-    statuses.extend(
-        columns
-            .iter()
-            .map(|column| (Some(other_type(column)), total)),
-    );
+    statuses.extend(columns.iter().map(|id| (Some(other_type(id)), total)));
     if row.report.published() == Published::Withheld {
         statuses.push((Some("withheld"), "in-process"));
     }
@@ -343,16 +329,11 @@ fn contest_numbers(
 
 /// A number of the room for areas and units, by their ids. Empty if the form does not have it.
 fn room_numbers(publication: &Publication, areas: &[Area<'_>], name: &str) -> Vec<(String, u64)> {
-    let mut room = publication
-        .rules
-        .form()
-        .room()
-        .iter()
-        .map(|column| column.id);
-    let Some(column) = room.find(|column| column.as_str() == name) else {
+    let mut room = publication.rules.form().room().iter();
+    let Some(column) = room.find(|column| column.id.as_str() == name) else {
         return Vec::new();
     };
-    cell_numbers(publication, areas, &Cell::total(column))
+    cell_numbers(publication, areas, &Cell::total(column.id))
 }
 
 /// A cell for the released units that have it, and its sums for their areas, by their ids.

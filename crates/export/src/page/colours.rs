@@ -63,12 +63,7 @@ impl Colours {
     /// The number of a group's colour, from 0. With contests, pass the id that reports use.
     pub fn of(&self, group: &GroupId) -> Option<usize> {
         let mut palettes = self.palettes.values();
-        palettes.find_map(|palette| {
-            palette
-                .assigned
-                .iter()
-                .position(|assigned| assigned == group)
-        })
+        palettes.find_map(|palette| palette.assigned.iter().position(|it| it == group))
     }
 
     fn has_free_colour(&self, contest_rules: &Rules) -> bool {
@@ -79,10 +74,9 @@ impl Colours {
     fn add_sheet(&mut self, rules: &Rules, sheet: &Worksheet) {
         for contest_rules in rules.parts() {
             if let Some(contest_sheet) = sheet.part(contest_rules) {
-                let palette = self.palettes.entry(contest_rules.contest().map(|it| it.id));
-                palette
-                    .or_default()
-                    .add_sheet(contest_rules, &contest_sheet);
+                let contest = contest_rules.contest().map(|it| it.id);
+                let palette = self.palettes.entry(contest).or_default();
+                palette.add_sheet(contest_rules, &contest_sheet);
             }
         }
     }

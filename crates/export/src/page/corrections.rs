@@ -169,10 +169,9 @@ impl FigureChange {
         if roster.is_none_or(|it| it.unit(&self.unit).is_none()) {
             return Ok(view.released(&self.unit)?.is_none() && view.unit(&self.unit)?.is_some());
         }
-        Ok(
-            concerns_contest(contest, self.cells.iter().map(|it| &it.cell))
-                || view.released(&self.unit)? != Some(Release::Released),
-        )
+        let cells = self.cells.iter().map(|it| &it.cell);
+        Ok(concerns_contest(contest, cells)
+            || view.released(&self.unit)? != Some(Release::Released))
     }
 
     fn to_public<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<Change, Fault> {
@@ -275,12 +274,8 @@ pub(super) fn in_order_of_paper(
 ) -> Vec<Difference> {
     let mut rows = Vec::new();
     for contest_rules in rules.parts() {
-        rows.extend(
-            contest_rules
-                .groups()
-                .iter()
-                .map(|it| contest_rules.whole_group(&it.id)),
-        );
+        let groups = contest_rules.groups().iter();
+        rows.extend(groups.map(|it| contest_rules.whole_group(&it.id)));
         rows.extend(contest_rules.contest().map(|it| it.id.row()));
     }
     let row = |id: &Option<GroupId>| rows.iter().position(|row| Some(row) == id.as_ref());

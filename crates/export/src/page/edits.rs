@@ -29,17 +29,14 @@ pub(super) struct ListedEdit {
 
 /// All edits, those of the newest amendment first. The view of one contest leaves out those of the others.
 pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fault> {
-    let mut listed = Vec::new();
+    let (mut listed, selected) = (Vec::new(), view.contest());
     let Some(rules) = view.of_contest(None).shared_rules()? else {
         return Ok(listed);
     };
     for amend in view.amendments()?.into_iter().rev() {
         for AppliedEdit { edit, before } in amend.edits {
             let (contest, is_heading) = contest_of(&rules, edit.subject()).unzip();
-            if contest
-                .zip(view.contest())
-                .is_some_and(|(edited, selected)| edited != selected)
-            {
+            if contest.is_some() && selected.is_some() && contest != selected {
                 continue;
             }
             let is_heading = is_heading.unwrap_or_default();
@@ -63,10 +60,7 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
     for (row, leaf) in view.withdrawals()? {
         let contest = contest_of(&rules, &EditSubject::Group(row.clone())).map(|(id, _)| id);
         let contest_rules = contest.map_or(Some(&rules), |id| rules.part(id));
-        let contest_rules = contest_rules.filter(|_| {
-            view.contest()
-                .is_none_or(|selected| Some(selected) == contest)
-        });
+        let contest_rules = contest_rules.filter(|_| selected.is_none() || selected == contest);
         let Some((contest_rules, group)) =
             contest_rules.and_then(|it| Some((it, it.group(&it.part_group(&row)?)?)))
         else {

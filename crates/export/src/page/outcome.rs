@@ -68,10 +68,11 @@ impl Outcome {
     pub(super) fn new(rules: &Rules, ranking: &Ranking) -> Option<Self> {
         let method = ranking.method();
         let threshold = method.needs().zip(ranking.threshold());
+        let lines = ranking.lines().iter();
         (!method.is_plain()).then(|| Self {
             seats: method.seats(),
             marks: method.marks(),
-            lines: ranking.lines().iter().map(|it| it.seat.as_str()).collect(),
+            lines: lines.clone().map(|it| it.seat.as_str()).collect(),
             threshold: threshold.map(|(rule, threshold)| Threshold {
                 inclusive: rule.is_inclusive,
                 share: rule.share.to_string(),
@@ -79,11 +80,7 @@ impl Outcome {
                 base: threshold.base,
                 votes: threshold.votes,
                 answer: ranking.in_favour().map(|it| it.group.to_string()),
-                shares: (ranking
-                    .lines()
-                    .iter()
-                    .filter_map(|it| ranking.share_of_base(it)))
-                .collect(),
+                shares: lines.filter_map(|it| ranking.share_of_base(it)).collect(),
             }),
         })
     }

@@ -11,6 +11,7 @@ use super::{Story, is_published};
 use crate::canvass::overrule_reason;
 use crate::names::area_name;
 use crate::number::SDE_DECIMALS;
+use crate::open::current_sheet;
 
 /// The largest number of notes of one unit. If it has more, the newest are listed; the log has all.
 const MAX_NOTES: usize = 256;
@@ -156,14 +157,15 @@ impl Precincts {
         let mut units = Vec::new();
         for summary in crate::precincts(view, &roster)? {
             let (unit, is_published) = (summary.unit, is_published(&summary));
-            let lead = (has_leads && is_published).then(|| Lead::read(view, &rules, &unit.id));
+            let sheet = (has_leads && is_published).then(|| current_sheet(view, &unit.id, &rules));
+            let sheet = sheet.transpose()?.flatten();
             units.push(ListedUnit {
                 id: unit.id.to_string(),
                 name: unit.name.clone(),
                 area: unit.kind.area().to_owned(),
                 state: state(summary.standing, summary.release),
                 impossible: summary.is_impossible && is_published,
-                lead: lead.transpose()?.flatten(),
+                lead: sheet.and_then(|sheet| Lead::new(&rules, &sheet)),
             });
         }
         Ok(Some(Self {
@@ -174,16 +176,6 @@ impl Precincts {
 }
 
 impl Lead {
-    fn read<T: Tables>(
-        view: &View<'_, T>,
-        rules: &Rules,
-        unit: &UnitId,
-    ) -> Result<Option<Self>, Fault> {
-        let sheet = view.head(unit)?.map(|head| view.figures_of(&head));
-        let sheet = sheet.transpose()?.flatten().and_then(|it| it.part(rules));
-        Ok(sheet.and_then(|sheet| Self::new(rules, &sheet)))
-    }
-
     fn new(rules: &Rules, sheet: &Worksheet) -> Option<Self> {
         let final_columns = rules.award().map(|award| &award.reads().last);
         let vote_columns = final_columns.unwrap_or_else(|| rules.form().result());
@@ -283,11 +275,8 @@ impl PageSheet {
         withdrawn.retain(|id| rules.has_contests() && rules.group(id).is_some());
         let questions = rules.parts().filter(|question| question.is_question());
         let answers = questions.flat_map(|question| {
-            let ids = question
-                .groups()
-                .iter()
-                .map(|it| question.whole_group(&it.id));
-            ids.map(|id| id.to_string())
+            let groups = question.groups().iter();
+            groups.map(|it| question.whole_group(&it.id).to_string())
         });
         Ok(Some(Self {
             answers: answers.collect(),

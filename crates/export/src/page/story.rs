@@ -90,10 +90,8 @@ fn events<T: Tables>(
     let figures_now = figures_after(view, trail)?;
     // A second entry may come before the report, and is then compared with that.
     let has_head = |change: &&LeafChange| change.units.iter().any(|it| it.after.head.is_some());
-    let mut figures_then = figures_after(
-        view,
-        trail.iter().find(has_head).map_or(&[], slice::from_ref),
-    )?;
+    let first_report = trail.iter().find(has_head);
+    let mut figures_then = figures_after(view, first_report.map_or(&[], slice::from_ref))?;
     let mut events = Vec::new();
     for change in trail {
         let Some(leaf) = leaf_of(view, change)? else {

@@ -17,6 +17,7 @@ use super::outcome::Support;
 use super::sets::{self, DataSet, Order};
 use crate::canvass::PaperCounts;
 use crate::map::Map;
+use crate::open::current_sheet;
 use crate::{Announcement, Progress, Shown, Summary, precincts};
 
 /// The first screen of the results page. For a whole election with contests it has `contests` instead of `groups`,
@@ -297,12 +298,8 @@ impl Counties {
         });
         let pools = rules.pools().iter().filter_map(|it| {
             let rows = summary.results().and_then(|all| all.pools.get(&it.id));
-            area(
-                "satellite",
-                it.id.as_str(),
-                &it.name,
-                rows.zip(summary.of_pool(&it.id)),
-            )
+            let ranked_rows = rows.zip(summary.of_pool(&it.id));
+            area("satellite", it.id.as_str(), &it.name, ranked_rows)
         });
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
@@ -383,12 +380,9 @@ fn room<T: Tables>(
     let mut rows = results.iter().flat_map(|it| &it.statewide);
     let sums = rows.find(|row| row.group.is_none()).map(|row| &row.numbers);
     let mut sheets = Vec::new();
-    for summary in units
-        .iter()
-        .filter(|it| it.is_impossible && is_published(it))
-    {
-        if let Some(head) = view.head(&summary.unit.id)? {
-            sheets.extend(view.figures_of(&head)?.and_then(|whole| whole.part(rules)));
+    for summary in units {
+        if summary.is_impossible && is_published(summary) {
+            sheets.extend(current_sheet(view, &summary.unit.id, rules)?);
         }
     }
     let columns = rules.form().room().iter().enumerate();
@@ -418,11 +412,8 @@ fn holds<T: Tables>(
         None => Vec::new(),
     };
     let other_units = all_units.iter().map(|unit| (unit, false));
-    let units = other_units.chain(
-        contest_units
-            .iter()
-            .map(|unit| (unit, unit.standing != Standing::Silent)),
-    );
+    let own_units = contest_units.iter();
+    let units = other_units.chain(own_units.map(|unit| (unit, unit.standing != Standing::Silent)));
     let mut withheld_units = BTreeMap::new();
     for (unit, is_counted) in units.filter(|(it, _)| it.release == Release::Withheld) {
         if let Some((scope, leaf)) = &unit.decided_by {

@@ -53,10 +53,8 @@ impl<'a> Cells<'a> {
     }
 
     fn count_types(&self) -> BTreeSet<CountType<'a>> {
-        self.0
-            .keys()
-            .map(|(_, count_type, _)| *count_type)
-            .collect()
+        let keys = self.0.keys();
+        keys.map(|(_, count_type, _)| *count_type).collect()
     }
 
     fn breakdowns(&self, count_type: CountType<'a>) -> BTreeSet<Breakdown<'a>> {
@@ -149,13 +147,9 @@ fn add<'a>(
     problems: &mut Vec<Problem>,
 ) {
     let (unit, count_type, _) = key;
-    let mut report = |what: ProblemKind| {
-        let place = format!("{owner} at {unit}");
-        problems.push(Problem::new(
-            what,
-            place,
-            format!("{} `{digits}`", type_name(count_type)),
-        ));
+    let mut report = |kind: ProblemKind| {
+        let what = format!("{} `{digits}`", type_name(count_type));
+        problems.push(Problem::new(kind, format!("{owner} at {unit}"), what));
     };
     match read(digits, number_kind(count_type)) {
         Ok(count) => {
@@ -163,7 +157,7 @@ fn add<'a>(
                 report(ProblemKind::DoubleCell);
             }
         }
-        Err(what) => report(what),
+        Err(kind) => report(kind),
     }
 }
 
@@ -215,10 +209,9 @@ fn check_sums(
                 else {
                     continue;
                 };
-                problems.extend(
-                    sum_mismatch(*count_type, total, &counts)
-                        .map(|what| Problem::new(ProblemKind::Sum, &place, what)),
-                );
+                if let Some(what) = sum_mismatch(*count_type, total, &counts) {
+                    problems.push(Problem::new(ProblemKind::Sum, &place, what));
+                }
             }
         }
     }
@@ -237,12 +230,8 @@ fn sum_mismatch(
         NumberKind::Decimal => TenThousandths::try_from(parts.len()).unwrap_or(0) + 1,
     };
     ((total - sum).abs() * 2 > tolerance).then(|| {
-        format!(
-            "{} is {}, but its parts add up to {}",
-            type_name(count_type),
-            decimal(total),
-            decimal(sum)
-        )
+        let (name, total, sum) = (type_name(count_type), decimal(total), decimal(sum));
+        format!("{name} is {total}, but its parts add up to {sum}")
     })
 }
 
@@ -275,11 +264,8 @@ fn check_complete(
                 }
                 _ => continue,
             };
-            problems.push(Problem::new(
-                problem,
-                &unit.id,
-                format!("{what} {}", type_name(*count_type)),
-            ));
+            let what = format!("{what} {}", type_name(*count_type));
+            problems.push(Problem::new(problem, &unit.id, what));
         }
     }
 }

@@ -151,14 +151,9 @@ fn check_contents(file: &File<'_>, problems: &mut Vec<Problem>) {
 /// Whether an id is valid in XML, as far as ASCII goes: letters, digits, `.`, `-` and `_`, beginning with a
 /// letter or `_`.
 fn is_ncname(id: &str) -> bool {
-    let has_valid_start = id
-        .bytes()
-        .next()
-        .is_some_and(|byte| byte.is_ascii_alphabetic() || byte == b'_');
-    has_valid_start
-        && id
-            .bytes()
-            .all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte))
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
+    id.starts_with(|first: char| first.is_ascii_alphabetic() || first == '_')
+        && id.bytes().all(is_allowed)
 }
 
 fn check_references(walk: &Walk<'_>, problems: &mut Vec<Problem>) {
@@ -189,25 +184,21 @@ fn check_references(walk: &Walk<'_>, problems: &mut Vec<Problem>) {
         }
     }
     for (place, mismatch) in &walk.other_mismatches {
-        problems.push(match mismatch {
-            OtherMismatch::Missing => Problem::new(
+        let (kind, what) = match mismatch {
+            OtherMismatch::Missing => (
                 ProblemKind::OtherMissing,
-                place,
                 "is missing, but its field says `other`",
             ),
-            OtherMismatch::Unexpected => Problem::new(
+            OtherMismatch::Unexpected => (
                 ProblemKind::OtherUnasked,
-                place,
                 "is present, but its field does not say `other`",
             ),
-        });
+        };
+        problems.push(Problem::new(kind, place, what));
     }
     for name in &walk.repeated_names {
-        problems.push(Problem::new(
-            ProblemKind::DoubleName,
-            name,
-            "is repeated in one object",
-        ));
+        let what = "is repeated in one object";
+        problems.push(Problem::new(ProblemKind::DoubleName, name, what));
     }
 }
 

@@ -86,16 +86,12 @@ impl<'a> Tree<'a> {
         }
         for election in &file.election {
             let scope = self.leaves(&election.election_scope_id).unwrap_or_default();
-            let outside_scope = self
-                .units()
-                .filter(|unit| self.is_leaf(unit) && !scope.contains(unit.id.as_str()));
-            problems.extend(outside_scope.map(|unit| {
-                Problem::new(
-                    ProblemKind::BadTree,
-                    &unit.id,
-                    "is not part of the election's scope",
-                )
-            }));
+            for unit in self.units() {
+                if self.is_leaf(unit) && !scope.contains(unit.id.as_str()) {
+                    let what = "is not part of the election's scope";
+                    problems.push(Problem::new(ProblemKind::BadTree, &unit.id, what));
+                }
+            }
             let mut contest_units = BTreeSet::new();
             for contest in &election.contest {
                 let leaves = self
@@ -106,20 +102,15 @@ impl<'a> Tree<'a> {
                 contest_units.extend(leaves);
             }
             if !election.contest.is_empty() {
-                check_status(
-                    file,
-                    self.completed_count(&contest_units) == contest_units.len(),
-                    problems,
-                );
+                let is_complete = self.completed_count(&contest_units) == contest_units.len();
+                check_status(file, is_complete, problems);
             }
         }
     }
 
     fn completed_count(&self, leaves: &BTreeSet<&str>) -> usize {
-        leaves
-            .iter()
-            .filter(|id| self.unit(id).is_some_and(is_completed))
-            .count()
+        let units = leaves.iter().filter_map(|id| self.unit(id));
+        units.filter(|unit| is_completed(unit)).count()
     }
 
     fn check_unit(&self, unit: &GpUnit, leaves: &BTreeSet<&str>, problems: &mut Vec<Problem>) {
@@ -172,11 +163,8 @@ fn check_status(file: &File<'_>, is_complete: bool, problems: &mut Vec<Problem>)
         _ => false,
     };
     if contradicts {
-        let what = format!(
-            "`{}`, and {} units are completed",
-            file.status,
-            if is_complete { "all" } else { "not all" }
-        );
+        let share = if is_complete { "all" } else { "not all" };
+        let what = format!("`{}`, and {share} units are completed", file.status);
         problems.push(Problem::new(ProblemKind::Status, "ElectionReport", what));
     }
 }
