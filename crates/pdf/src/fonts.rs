@@ -61,14 +61,11 @@ impl Fonts {
 
     /// The characters of a text that no font has.
     pub(crate) fn missing_letters(&self, text: &str) -> Vec<char> {
-        let mut missing: Vec<char> = if is_standard(text) {
-            Vec::new()
-        } else {
-            let has_glyph = |character: &char| self.regular.glyph(*character).is_some();
-            text.chars()
-                .filter(|character| !has_glyph(character))
-                .collect()
-        };
+        if is_standard(text) {
+            return Vec::new();
+        }
+        let mut missing: Vec<char> = text.chars().collect();
+        missing.retain(|character| self.regular.glyph(*character).is_none());
         missing.sort_unstable();
         missing.dedup();
         missing
@@ -191,10 +188,8 @@ impl EmbeddedFont {
             .system_info(IDENTITY)
             .font_descriptor(descriptor)
             .cid_to_gid_map_predefined(Name(b"Identity"));
-        let widths = self
-            .glyphs
-            .remapped_gids()
-            .map(|glyph| self.width(GlyphId(glyph)));
+        let glyph_ids = self.glyphs.remapped_gids();
+        let widths = glyph_ids.map(|glyph| self.width(GlyphId(glyph)));
         cid.widths().consecutive(0, widths);
         drop(cid);
         let area = face.global_bounding_box();

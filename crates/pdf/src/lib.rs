@@ -51,9 +51,7 @@ impl Paper {
 /// A telephone code in groups of three, as it is printed for reading aloud.
 pub fn in_threes(code: &str) -> String {
     let symbols: Vec<char> = code.chars().filter(|symbol| *symbol != '-').collect();
-    let chunks = symbols
-        .chunks(3)
-        .map(|chunk| chunk.iter().collect::<String>());
+    let chunks = symbols.chunks(3).map(String::from_iter);
     chunks.collect::<Vec<_>>().join(" ")
 }
 

@@ -67,11 +67,8 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
     }
     let columns = card.groups.chunks(CHUNKS_PER_COLUMN);
     let characters: f32 = columns.clone().map(max_length).sum();
-    let gaps = columns
-        .clone()
-        .map(|_| NUMBER_WIDTH + COLUMN_GAP)
-        .sum::<f32>()
-        - COLUMN_GAP;
+    let gaps = columns.clone().map(|_| NUMBER_WIDTH + COLUMN_GAP);
+    let gaps = gaps.sum::<f32>() - COLUMN_GAP;
     let available = MARGIN + page.width - left - gaps;
     let size = CHUNK_TYPE_SIZE.min(available / (characters.max(1.0) * COURIER_WIDTH));
     let mut bottom = page.y;

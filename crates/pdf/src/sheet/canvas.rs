@@ -27,10 +27,8 @@ pub(super) struct Canvas<'f> {
 impl<'f> Canvas<'f> {
     pub(super) fn new(paper: Paper, fonts: &'f mut Fonts) -> Self {
         let (width, height) = paper.size();
-        let (left, top) = (
-            (width - f32::from(WIDTH)) / 2.0,
-            height.midpoint(HEIGHT.into()),
-        );
+        let left = (width - f32::from(WIDTH)) / 2.0;
+        let top = height.midpoint(HEIGHT.into());
         let mut content = Content::new();
         content
             .transform([1.0, 0.0, 0.0, 1.0, left, top])
@@ -88,10 +86,8 @@ impl<'f> Canvas<'f> {
     pub(super) fn write_digits(&mut self, area: Rect, digits: &str) {
         let width = 0.556 * f32::from(len_u16(digits.as_bytes()));
         let size = (0.85 * area.height).min(area.width / width);
-        let (x, y) = (
-            area.x + (area.width - width * size) / 2.0,
-            area.y + area.height / 2.0 + 0.35 * size,
-        );
+        let x = area.x + (area.width - width * size) / 2.0;
+        let y = area.y + area.height / 2.0 + 0.35 * size;
         self.content.set_fill_rgb(0.08, 0.16, 0.55);
         self.show(Typeface::Plain, size, x, y, digits);
         self.content.set_fill_gray(BLACK);

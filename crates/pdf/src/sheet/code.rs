@@ -34,12 +34,8 @@ impl SheetPage<'_> {
     pub(super) fn draw_marks_and_qr(&self, canvas: &mut Canvas<'_>) -> Result<(), QrTooLarge> {
         let corners = [(0, 0), (WIDTH, 0), (0, HEIGHT), (WIDTH, HEIGHT)];
         let mark = |(x, y)| {
-            Rect::new(
-                f32::from(x) - MARK_SIDE / 2.0,
-                f32::from(y) - MARK_SIDE / 2.0,
-                MARK_SIDE,
-                MARK_SIDE,
-            )
+            let [left, top] = [x, y].map(|centre: u16| f32::from(centre) - MARK_SIDE / 2.0);
+            Rect::new(left, top, MARK_SIDE, MARK_SIDE)
         };
         canvas.fill(BLACK, corners.map(mark));
         // Version 4 has room for the longest id of a unit.
@@ -68,16 +64,10 @@ impl SheetPage<'_> {
     }
 
     fn grid_digits(&self) -> String {
-        let ids: Vec<&str> = self
-            .rules
-            .groups()
-            .iter()
-            .map(|group| group.id.as_str())
-            .collect();
-        let (group_count, [hash_high, hash_low, ..]) = (
-            ids.len(),
-            *merkle::sha256(ids.join(" ").as_bytes()).as_bytes(),
-        );
+        let groups = self.rules.groups();
+        let ids: Vec<&str> = groups.iter().map(|group| group.id.as_str()).collect();
+        let group_count = ids.len();
+        let [hash_high, hash_low, ..] = *merkle::sha256(ids.join(" ").as_bytes()).as_bytes();
         let Grid {
             page,
             pages,
@@ -89,10 +79,8 @@ impl SheetPage<'_> {
             ..
         } = self.grid;
         let list_digits = if self.rules.has_contests() {
-            format!(
-                "{group_count:03}{:05}{first_row:03}",
-                u16::from_be_bytes([hash_high, hash_low])
-            )
+            let check = u16::from_be_bytes([hash_high, hash_low]);
+            format!("{group_count:03}{check:05}{first_row:03}")
         } else {
             format!("{group_count:02}{hash_high:03}{first_row:02}")
         };
@@ -105,16 +93,11 @@ fn dark_runs(qr: &QrCode) -> Vec<Rect> {
     let mut runs = Vec::new();
     for (row, colors) in (0_u16..).zip(qr.to_colors().chunks(qr.width())) {
         let square = QR_AREA.width / f32::from(len_u16(colors));
-        let mut x = QR_AREA.x;
+        let (mut x, y) = (QR_AREA.x, QR_AREA.y + f32::from(row) * square);
         for run in colors.chunk_by(PartialEq::eq) {
             let width = f32::from(len_u16(run)) * square;
             if run.contains(&Color::Dark) {
-                runs.push(Rect::new(
-                    x,
-                    QR_AREA.y + f32::from(row) * square,
-                    width,
-                    square,
-                ));
+                runs.push(Rect::new(x, y, width, square));
             }
             x += width;
         }

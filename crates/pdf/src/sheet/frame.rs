@@ -24,12 +24,8 @@ const STUB_WIDTH: f32 = 284.0;
 
 /// The height that the notes take.
 pub(super) fn notes_height(fonts: &Fonts, notes: &[String]) -> u16 {
-    let (_, lines) = fit_text(
-        fonts,
-        SMALL_TYPE,
-        Rect::strip(0, u16::MAX),
-        &notes.join("\n"),
-    );
+    let area = Rect::strip(0, u16::MAX);
+    let (_, lines) = fit_text(fonts, SMALL_TYPE, area, &notes.join("\n"));
     len_u16(&lines)
         .saturating_add(1)
         .saturating_mul(10)
@@ -50,36 +46,23 @@ impl SheetPage<'_> {
             canvas.text(Typeface::Bold, 15.0, next_to_mark(-9.0, 18.5), &banner);
             canvas.text(Typeface::Plain, 9.0, next_to_mark(9.0, 12.0), &subtitle);
         }
-        let title = printable(
-            canvas.fonts,
-            self.rules.title(),
-            self.election.id().as_str(),
-        );
+        let election_id = self.election.id().as_str();
+        let title = printable(canvas.fonts, self.rules.title(), election_id);
         canvas.text(Typeface::Plain, 12.0, heading_line(23.0, 19.0), &title);
         if let Some(unit) = self.sheet.unit {
             self.draw_unit(canvas, unit);
         } else {
-            draw_field(
-                canvas,
-                heading_line(46.0, 19.0),
-                100.0,
-                "Precinct / Precinto",
-            );
+            let line = heading_line(46.0, 19.0);
+            draw_field(canvas, line, 100.0, "Precinct / Precinto");
             draw_field(canvas, heading_line(68.0, 19.0), 100.0, "County / Condado");
             if self.election.latest().rules().sheets().next().is_some() {
-                canvas.text(
-                    Typeface::Bold,
-                    SMALL_TYPE,
-                    heading_line(89.0, 20.0),
-                    words::SPARE_OF_KIND,
-                );
+                let line = heading_line(89.0, 20.0);
+                canvas.text(Typeface::Bold, SMALL_TYPE, line, words::SPARE_OF_KIND);
             }
         }
         if self.rules.award().is_some() {
-            let (line, label) = (
-                heading_line(89.0, 18.0),
-                "Delegates to elect / Delegados por elegir",
-            );
+            let line = heading_line(89.0, 18.0);
+            let label = "Delegates to elect / Delegados por elegir";
             match self.sheet.unit.and_then(Unit::size) {
                 Some(delegates) => {
                     canvas.text(Typeface::Bold, 11.0, line, &format!("{label}: {delegates}"));
@@ -87,33 +70,22 @@ impl SheetPage<'_> {
                 None => draw_field(canvas, line, 210.0, label),
             }
         }
-        canvas.text(
-            Typeface::Plain,
-            SMALL_TYPE,
-            heading_line(110.0, 21.0),
-            words::HOW_TO_FILL,
-        );
+        let line = heading_line(110.0, 21.0);
+        canvas.text(Typeface::Plain, SMALL_TYPE, line, words::HOW_TO_FILL);
     }
 
     fn draw_unit(&self, canvas: &mut Canvas<'_>, unit: &Unit) {
         let name = printable(canvas.fonts, &unit.name, unit.id.as_str());
         canvas.text(Typeface::Bold, 22.0, heading_line(42.0, 29.0), &name);
-        let area = match &unit.kind {
-            Kind::Precinct { .. } => self
-                .sheet
-                .county
-                .map(|county| ("County / Condado", &county.name)),
-            Kind::Satellite { pool } => self
-                .rules
-                .pool(pool)
-                .map(|pool| ("Satellite / Satélite", &pool.name)),
+        let (label, area_name) = match &unit.kind {
+            Kind::Precinct { .. } => ("County / Condado", self.sheet.county.map(|it| &it.name)),
+            Kind::Satellite { pool } => (
+                "Satellite / Satélite",
+                self.rules.pool(pool).map(|it| &it.name),
+            ),
         };
-        let area = area.map(|(label, name)| {
-            format!(
-                "{label}: {}   ·   ",
-                printable(canvas.fonts, name, unit.kind.area())
-            )
-        });
+        let area_name = area_name.map(|name| printable(canvas.fonts, name, unit.kind.area()));
+        let area = area_name.map(|name| format!("{label}: {name}   ·   "));
         let location = format!("{}ID: {}", area.unwrap_or_default(), unit.id);
         canvas.text(Typeface::Plain, 11.0, heading_line(71.0, 18.0), &location);
     }
@@ -121,17 +93,12 @@ impl SheetPage<'_> {
     pub(super) fn draw_foot(&self, canvas: &mut Canvas<'_>) {
         let last_line = Rect::strip(BODY_BOTTOM + 6, 24);
         if self.grid.is_last() {
-            let (notes, rest) = self
-                .grid
-                .below_totals()
-                .split_top(notes_height(canvas.fonts, &self.notes).into());
+            let height = notes_height(canvas.fonts, &self.notes);
+            let (notes, rest) = self.grid.below_totals().split_top(height.into());
             canvas.text(Typeface::Plain, SMALL_TYPE, notes, &self.notes.join("\n"));
             if let Some(award) = self.rules.award() {
-                draw_tiebreak(
-                    canvas,
-                    rest.split_top(CHANCE_HEIGHT.into()).0.inset(0.0, 2.0),
-                    award,
-                );
+                let (line, _) = rest.split_top(CHANCE_HEIGHT.into());
+                draw_tiebreak(canvas, line.inset(0.0, 2.0), award);
             }
             draw_receipt(canvas, last_line);
         } else {
@@ -154,14 +121,10 @@ impl SheetPage<'_> {
         let (advice, rest) = area.inset(5.0, 2.0).split_top(22.0);
         let (address, code) = rest.split_top(14.0);
         canvas.text(Typeface::Plain, SMALL_TYPE, advice, words::STUB);
-        let host = self
-            .sheet
-            .pages
-            .map(|pages| pages.strip_prefix("https://").unwrap_or(pages));
-        let check_text = host.map_or_else(
-            || words::CHECK_WITHOUT_HOST.to_owned(),
-            |host| format!("{host}/check"),
-        );
+        let check_text = match self.sheet.pages {
+            Some(url) => format!("{}/check", url.strip_prefix("https://").unwrap_or(url)),
+            None => words::CHECK_WITHOUT_HOST.to_owned(),
+        };
         canvas.text(Typeface::Bold, 10.0, address, &check_text);
         draw_code_boxes(canvas, code.inset(0.0, 2.0), 14.0, 4.0);
     }
@@ -186,12 +149,8 @@ fn draw_field(canvas: &mut Canvas<'_>, area: Rect, label_width: f32, label: &str
 
 fn draw_tiebreak(canvas: &mut Canvas<'_>, area: Rect, award: &AwardRules) {
     let (tied_field, rest) = area.split_left(260.0);
-    draw_field(
-        canvas,
-        tied_field,
-        105.0,
-        "Game of chance between\nSorteo entre",
-    );
+    let label = "Game of chance between\nSorteo entre";
+    draw_field(canvas, tied_field, 105.0, label);
     let (winner_field, games) = rest.split_left(160.0);
     draw_field(canvas, winner_field, 40.0, "It fell on\nLe tocó a");
     for (game_area, chance) in games.columns(2).zip(award.chances()) {
@@ -203,12 +162,8 @@ fn draw_tiebreak(canvas: &mut Canvas<'_>, area: Rect, award: &AwardRules) {
 
 fn draw_receipt(canvas: &mut Canvas<'_>, area: Rect) {
     let (label, boxes) = area.split_left(164.0);
-    canvas.text(
-        Typeface::Plain,
-        SMALL_TYPE,
-        label,
-        "After you report: the receipt's code\nTras reportar: el código del recibo",
-    );
+    let text = "After you report: the receipt's code\nTras reportar: el código del recibo";
+    canvas.text(Typeface::Plain, SMALL_TYPE, label, text);
     draw_code_boxes(canvas, boxes, 18.0, 8.0);
 }
 
@@ -226,11 +181,7 @@ fn draw_signatures(canvas: &mut Canvas<'_>, areas: impl Iterator<Item = Rect>) {
     for (area, label) in areas.zip(words::SIGNERS) {
         canvas.boxes([area]);
         let height = if label.contains('\n') { 20.0 } else { 10.0 };
-        canvas.text(
-            Typeface::Plain,
-            7.5,
-            area.inset(4.0, 2.0).split_top(height).0,
-            label,
-        );
+        let (label_area, _) = area.inset(4.0, 2.0).split_top(height);
+        canvas.text(Typeface::Plain, 7.5, label_area, label);
     }
 }

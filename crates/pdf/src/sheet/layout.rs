@@ -69,12 +69,8 @@ impl Rect {
     }
 
     pub(super) fn inset(self, x: f32, y: f32) -> Self {
-        Self::new(
-            self.x + x,
-            self.y + y,
-            self.width - 2.0 * x,
-            self.height - 2.0 * y,
-        )
+        let (width, height) = (self.width - 2.0 * x, self.height - 2.0 * y);
+        Self::new(self.x + x, self.y + y, width, height)
     }
 
     /// The left part with this width, and the rest.

@@ -27,17 +27,11 @@ pub(super) fn is_exception(sheet_rules: &Rules, contest: &Rules) -> bool {
 /// The exceptions from the check of the totals.
 pub(super) fn exceptions(sheet_rules: &Rules) -> Vec<&'static str> {
     let mut notes = Vec::new();
-    let multi_mark = || {
-        sheet_rules
-            .parts()
-            .filter(|contest| contest.method().marks() > 1)
-    };
+    let contests = || sheet_rules.parts();
+    let multi_mark = || contests().filter(|contest| contest.method().marks() > 1);
     let has_blanks = |contest: &Rules| {
-        contest
-            .form()
-            .room()
-            .iter()
-            .any(|it| it.id.as_str() == "rejected")
+        let room = contest.form().room();
+        room.iter().any(|it| it.id.as_str() == "rejected")
     };
     if multi_mark().any(has_blanks) {
         notes.extend([
@@ -50,19 +44,13 @@ pub(super) fn exceptions(sheet_rules: &Rules) -> Vec<&'static str> {
             "Donde se marcan varios nombres, los votos pueden superar las boletas.",
         ]);
     }
-    if sheet_rules
-        .parts()
-        .any(|contest| contest.omitted().is_some())
-    {
+    if contests().any(|contest| contest.omitted().is_some()) {
         notes.extend([
             "In a contest without a line for blank ballots, the votes may be fewer than the ballots cast.",
             "En una contienda sin línea para boletas en blanco, puede haber menos votos que boletas.",
         ]);
     }
-    if sheet_rules
-        .parts()
-        .any(|contest| sheet_rules.splits(contest))
-    {
+    if contests().any(|contest| sheet_rules.splits(contest)) {
         notes.extend([
             "In a contest that only some voters have, count only their ballots. The sum may be below the ballots cast.",
             "En una contienda que solo algunos votantes tienen, cuente solo sus boletas. La suma puede ser menor.",

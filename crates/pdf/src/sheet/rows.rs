@@ -27,19 +27,11 @@ pub(super) fn rows(rules: &Rules) -> Vec<Row<'_>> {
             continue;
         };
         rows.push(Row::Heading(contest_rules, contest));
-        rows.extend(
-            contest_rules
-                .groups()
-                .iter()
-                .map(|it| Row::Candidate(contest_rules, it)),
-        );
+        let groups = contest_rules.groups().iter();
+        rows.extend(groups.map(|it| Row::Candidate(contest_rules, it)));
         rows.extend((!form.checks().is_empty()).then_some(Row::Totals(contest_rules)));
-        rows.extend(
-            contest_rules
-                .own_numbers()
-                .iter()
-                .map(|it| Row::Number(contest, it)),
-        );
+        let numbers = contest_rules.own_numbers().iter();
+        rows.extend(numbers.map(|it| Row::Number(contest, it)));
     }
     rows
 }

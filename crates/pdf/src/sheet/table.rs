@@ -49,12 +49,8 @@ impl SheetPage<'_> {
             canvas.fill(STRIPE_SHADE, [row]);
         }
         let name = words::printable(canvas.fonts, name, id.as_str());
-        canvas.text(
-            Typeface::Plain,
-            12.0,
-            grid.name_cell(row).inset(PADDING, 0.0),
-            &name,
-        );
+        let name_area = grid.name_cell(row).inset(PADDING, 0.0);
+        canvas.text(Typeface::Plain, 12.0, name_area, &name);
         self.draw_cells(canvas, row, |column| self.figure(column, Some(id)));
         for (index, column) in (0..).zip(self.rules.form().columns()) {
             self.draw_blot(canvas, grid.cell(row, index), column.id, id);
@@ -84,12 +80,8 @@ impl SheetPage<'_> {
             let (label, cell) = field.split_left(f32::from(ROOM_LABEL_WIDTH) - gap);
             let names = words::column_names(canvas.fonts, column);
             draw_label(canvas, label, &names);
-            draw_number(
-                canvas,
-                cell,
-                self.box_count(column.id),
-                self.figure(column.id, None),
-            );
+            let figure = self.figure(column.id, None);
+            draw_number(canvas, cell, self.box_count(column.id), figure);
         }
     }
 
@@ -113,24 +105,16 @@ impl SheetPage<'_> {
         } else {
             "Total of all pages / de todas las páginas"
         };
-        canvas.text(
-            Typeface::Bold,
-            12.0,
-            grid.name_cell(totals).inset(PADDING, 0.0),
-            total,
-        );
+        let name_area = grid.name_cell(totals).inset(PADDING, 0.0);
+        canvas.text(Typeface::Bold, 12.0, name_area, total);
         self.draw_cells(canvas, totals, |column| self.total(self.rules, column));
         canvas.underline(BLACK, totals);
     }
 
     pub(super) fn draw_spare_row(&self, canvas: &mut Canvas<'_>, row: Rect, hint: &str) {
         let name = self.grid.name_cell(row).inset(PADDING, 0.0);
-        canvas.text(
-            Typeface::Plain,
-            6.5,
-            name.split_left(name.width / 2.0).0,
-            hint,
-        );
+        let (hint_area, _) = name.split_left(name.width / 2.0);
+        canvas.text(Typeface::Plain, 6.5, hint_area, hint);
         self.draw_cells(canvas, row, |_| None);
         canvas.underline(BLACK, row);
     }
@@ -150,12 +134,8 @@ impl SheetPage<'_> {
         figure: impl Fn(ColumnId) -> Option<u64>,
     ) {
         for (index, column) in (0..).zip(self.rules.form().columns()) {
-            draw_number(
-                canvas,
-                self.grid.cell(row, index),
-                self.box_count(column.id),
-                figure(column.id),
-            );
+            let cell = self.grid.cell(row, index);
+            draw_number(canvas, cell, self.box_count(column.id), figure(column.id));
         }
     }
 

@@ -136,26 +136,21 @@ pub(super) fn notes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Vec<St
 fn check_sentences(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
     let form = rules.form();
     let is_group_column = |id| form.columns().iter().any(|column| column.id == id);
-    let is_for_each = check
-        .left
-        .columns()
-        .chain(check.right.columns())
-        .all(is_group_column);
+    let mut columns = check.left.columns().chain(check.right.columns());
+    let is_for_each = columns.all(is_group_column);
     let describe_sum = |sum: &Sum| {
-        let terms = sum
-            .columns()
-            .filter_map(|id| form.column(id))
-            .map(|column| {
-                let [english, spanish] = column_names(fonts, column);
-                if is_group_column(column.id) && !is_for_each {
-                    (
-                        format!("the total of “{english}”"),
-                        format!("el total de «{spanish}»"),
-                    )
-                } else {
-                    (format!("“{english}”"), format!("«{spanish}»"))
-                }
-            });
+        let columns = sum.columns().filter_map(|id| form.column(id));
+        let terms = columns.map(|column| {
+            let [english, spanish] = column_names(fonts, column);
+            if is_group_column(column.id) && !is_for_each {
+                (
+                    format!("the total of “{english}”"),
+                    format!("el total de «{spanish}»"),
+                )
+            } else {
+                (format!("“{english}”"), format!("«{spanish}»"))
+            }
+        });
         let (english, spanish): (Vec<_>, Vec<_>) = terms.unzip();
         (english.join(" + "), spanish.join(" + "))
     };
@@ -204,10 +199,8 @@ fn viability_ranges(rules: &Rules) -> [String; 2] {
     let value_ranges = value_ranges(|delegates| Some(rules.viability(Delegates::new(delegates)?)));
     let list = |whole_room: &str| {
         let entries = value_ranges.iter().map(|(range, rule)| {
-            format!(
-                "{range}: {}",
-                share_text(*rule).as_deref().unwrap_or(whole_room)
-            )
+            let share = share_text(*rule);
+            format!("{range}: {}", share.as_deref().unwrap_or(whole_room))
         });
         entries.collect::<Vec<_>>().join(";  ")
     };
@@ -242,19 +235,13 @@ fn value_ranges<T: PartialEq + Copy>(rule: impl Fn(u64) -> Option<T>) -> Vec<(St
         .filter_map(|from| Some((from, rule(from)?)))
         .collect();
     starts.dedup_by_key(|(_, value)| *value);
-    let ends = starts
-        .iter()
-        .skip(1)
-        .map(|(next, _)| Some(next - 1))
-        .chain([None]);
-    let ranges = starts
-        .iter()
-        .zip(ends)
-        .map(|(&(from, value), to)| match to {
-            Some(to) if to == from => (from.to_string(), value),
-            Some(to) => (format!("{from}–{to}"), value),
-            None => (format!("{from}+"), value),
-        });
+    let ends = starts.iter().skip(1).map(|(next, _)| Some(next - 1));
+    let bounds = starts.iter().zip(ends.chain([None]));
+    let ranges = bounds.map(|(&(from, value), to)| match to {
+        Some(to) if to == from => (from.to_string(), value),
+        Some(to) => (format!("{from}–{to}"), value),
+        None => (format!("{from}+"), value),
+    });
     ranges.collect()
 }
 

@@ -132,7 +132,7 @@ impl Layout {
     fn paragraph(&mut self, style: Style, x: f32, text: &str) {
         for text in self.lines(style, MARGIN + self.width - x, text) {
             self.make_room(style.height());
-            self.write(style, vec![Element::Text(style, x, text)]);
+            self.write_text(style, x, text);
         }
         self.y -= GAP;
     }
@@ -142,24 +142,16 @@ impl Layout {
         let (label_width, body_width) = (self.width * 0.27, self.width * 0.73);
         let styled = |layout: &Self, width, parts: [(Style, &String); 2]| -> Vec<(Style, String)> {
             let lines = |(style, text): (Style, &String)| {
-                layout
-                    .lines(style, width, text)
-                    .into_iter()
-                    .map(move |it| (style, it))
+                let lines = layout.lines(style, width, text);
+                lines.into_iter().map(move |it| (style, it))
             };
             parts.into_iter().flat_map(lines).collect()
         };
         for fact in facts {
-            let left = styled(
-                self,
-                label_width - GAP,
-                [(FACT, &fact.label), (NOTE, &fact.note)],
-            );
-            let right = styled(
-                self,
-                body_width,
-                [(OUTCOME, &fact.title), (FACT, &fact.text)],
-            );
+            let label = [(FACT, &fact.label), (NOTE, &fact.note)];
+            let body = [(OUTCOME, &fact.title), (FACT, &fact.text)];
+            let left = styled(self, label_width - GAP, label);
+            let right = styled(self, body_width, body);
             let [left_height, right_height] =
                 [&left, &right].map(|lines| lines.iter().map(|it| it.0.height()).sum::<f32>());
             let blank = if fact.blank.is_empty() {
@@ -170,27 +162,17 @@ impl Layout {
             self.make_room(left_height.max(right_height + blank).min(MAX_UNBROKEN) + 2.0 * PADDING);
             let (top, page) = (self.y, self.full_pages.len());
             for (style, text) in left {
-                self.write(style, vec![Element::Text(style, MARGIN, text)]);
+                self.write_text(style, MARGIN, text);
             }
             let bottom = std::mem::replace(&mut self.y, top);
             for (style, text) in right {
                 self.make_room(style.height() + blank + PADDING);
-                self.write(
-                    style,
-                    vec![Element::Text(style, MARGIN + label_width, text)],
-                );
+                self.write_text(style, MARGIN + label_width, text);
             }
             if !fact.blank.is_empty() {
                 self.y -= WRITING_HEIGHT - PADDING;
                 self.rule(MARGIN + label_width);
-                self.write(
-                    NOTE,
-                    vec![Element::Text(
-                        NOTE,
-                        MARGIN + label_width,
-                        fact.blank.clone(),
-                    )],
-                );
+                self.write_text(NOTE, MARGIN + label_width, fact.blank.clone());
             }
             if page == self.full_pages.len() {
                 self.y = self.y.min(bottom);
@@ -274,21 +256,23 @@ impl Layout {
         let mut bottom = self.y - QR_SIDE - QUIET_ZONE;
         let left = MARGIN + QR_SIDE + 2.0 * QUIET_ZONE;
         let width = (MARGIN + self.width - left - 2.0 * QUIET_ZONE) / 2.0;
+        let right = left + width + 2.0 * QUIET_ZONE;
         for pair in signers.chunks(2) {
             let line = self.y - 1.5 * WRITING_HEIGHT;
-            for (x, signer) in [left, left + width + 2.0 * QUIET_ZONE]
-                .into_iter()
-                .zip(pair)
-            {
+            for (x, signer) in [left, right].into_iter().zip(pair) {
                 self.y = line;
                 self.page.push((line, Element::Rule { x, width }));
                 for text in self.lines(NOTE, width, signer) {
-                    self.write(NOTE, vec![Element::Text(NOTE, x, text)]);
+                    self.write_text(NOTE, x, text);
                 }
                 bottom = bottom.min(self.y);
             }
         }
         self.y = bottom;
+    }
+
+    fn write_text(&mut self, style: Style, x: f32, text: String) {
+        self.write(style, vec![Element::Text(style, x, text)]);
     }
 
     fn write(&mut self, style: Style, line: Line) {
