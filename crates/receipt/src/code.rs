@@ -55,11 +55,7 @@ impl ShortCode {
 
     /// The code of the hash that begins with these bytes. At least ten are needed.
     pub(crate) fn from_prefix(hash: &[u8]) -> Self {
-        let mut bytes = [0; 10];
-        for (byte, source) in bytes.iter_mut().zip(hash) {
-            *byte = *source;
-        }
-        Self(bytes)
+        Self(first_bytes(hash))
     }
 
     /// Whether this is the code of `hash`.
@@ -153,6 +149,11 @@ impl VoucherCode {
         bytes.extend_from_slice(encode(&self.0).as_bytes());
         sha256(&bytes)
     }
+}
+
+/// The first `N` bytes of a hash.
+pub(crate) fn first_bytes<const N: usize>(hash: &[u8]) -> [u8; N] {
+    core::array::from_fn(|index| hash.get(index).copied().unwrap_or(0))
 }
 
 /// The ten check bits of these bytes.

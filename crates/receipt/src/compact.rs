@@ -25,7 +25,7 @@ use alloc::vec::Vec;
 use merkle::{Hash, InclusionProof, LeafHash, LeafIndex, MAX_PROOF_HASHES, TreeSize, leaf_hash};
 use note::{Checkpoint, SignatureLine, SignedCheckpoint, VerifierKey};
 
-use crate::code::ShortCode;
+use crate::code::{ShortCode, first_bytes};
 use crate::election::{Election, Version};
 use crate::leaf::manifest::MAX_ORDINAL;
 use crate::proof::UnverifiedReceipt;
@@ -237,12 +237,8 @@ impl CompactReceipt {
             return Err(CompactError::OtherEntry);
         }
         let checkpoint = self.checkpoint(election)?;
-        Ok(UnverifiedReceipt::build(
-            entry,
-            self.index(),
-            self.proof.clone(),
-            checkpoint,
-        ))
+        let (index, proof) = (self.index(), self.proof.clone());
+        Ok(UnverifiedReceipt::build(entry, index, proof, checkpoint))
     }
 
     /// The hash of the leaf.
@@ -383,11 +379,7 @@ fn signer_of(version: &Version, line: &SignatureLine) -> Option<Signer> {
 }
 
 fn genesis_of(election: &Election) -> [u8; GENESIS_LEN] {
-    let mut genesis = [0; GENESIS_LEN];
-    for (slot, byte) in genesis.iter_mut().zip(election.genesis().as_bytes()) {
-        *slot = *byte;
-    }
-    genesis
+    first_bytes(election.genesis().as_bytes())
 }
 
 /// Converts a number that the limits of this form keep below 64.

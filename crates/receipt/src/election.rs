@@ -112,9 +112,8 @@ impl Election {
     /// The newest version that is in force and that no recovery dropped.
     pub fn latest(&self) -> &Version {
         let is_lost = |hash: &Hash| {
-            self.versions
-                .iter()
-                .any(|version| version.manifest.lost.contains(hash))
+            let mut versions = self.versions.iter();
+            versions.any(|version| version.manifest.lost.contains(hash))
         };
         let in_force = |version: &&Version| version.leaf.is_some() && !is_lost(&version.hash);
         self.versions

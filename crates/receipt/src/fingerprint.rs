@@ -70,11 +70,7 @@ impl Fingerprint {
 }
 
 fn hash_prefix(hash: &Hash) -> [u8; CODE_BYTES] {
-    let mut bytes = [0; CODE_BYTES];
-    for (byte, source) in bytes.iter_mut().zip(hash.as_bytes()) {
-        *byte = *source;
-    }
-    bytes
+    code::first_bytes(hash.as_bytes())
 }
 
 /// The published code. If only the short code is known, the short code.

@@ -11,8 +11,8 @@ use merkle::{Hash, LeafHash};
 use note::{SignedNote, b64};
 
 /// A text that is outside its grammar.
-#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-#[display("line {line}: {what}")]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("line {line}: {what}")]
 pub struct Malformed {
     /// The line that breaks the rule, counted from 1.
     pub line: u32,
@@ -28,8 +28,6 @@ impl Malformed {
         }
     }
 }
-
-impl core::error::Error for Malformed {}
 
 /// A cursor over the lines of a text.
 #[derive(Debug)]
@@ -266,11 +264,6 @@ pub(crate) fn dash<T>(
 /// The text of a hash, or `-`.
 pub(crate) fn hash_or_dash(hash: Option<&Hash>) -> String {
     hash.map_or_else(|| "-".to_string(), b64::encode_hash)
-}
-
-/// The text of a leaf's hash, or `-`.
-pub(crate) fn leaf_or_dash(leaf: Option<&LeafHash>) -> String {
-    hash_or_dash(leaf.map(LeafHash::as_hash))
 }
 
 /// The number of the line that is `offset` lines after `first_line`.

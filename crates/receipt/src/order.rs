@@ -25,7 +25,6 @@
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
-use core::fmt;
 
 use caucus::parse_number;
 use merkle::Hash;
@@ -41,7 +40,8 @@ const HEADING: &str = "precinct-tally/order/v1";
 const MAX_ADDRESS_LEN: usize = 260;
 
 /// One order.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+#[display("{HEADING}\n{header}until {until}\nexpects {expects}\n{verb}\n")]
 pub struct Order {
     /// The election, the order's id and its time.
     pub header: Header,
@@ -130,15 +130,6 @@ impl Order {
     }
 }
 
-impl fmt::Display for Order {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{HEADING}\n{}", self.header)?;
-        writeln!(f, "until {}", self.until)?;
-        writeln!(f, "expects {}", self.expects)?;
-        writeln!(f, "{}", self.verb)
-    }
-}
-
 impl OrderVerb {
     fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
         let shape = "<ordinal>";
@@ -177,10 +168,8 @@ fn parse_voters(text: &str) -> Option<BTreeSet<u64>> {
 
 fn add(text: &str) -> Option<OrderVerb> {
     let [number, incarnation, peers, api] = lines::fields(text)?;
-    let incarnation_fits = incarnation.len() == 32
-        && incarnation
-            .bytes()
-            .all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
+    let is_hex = |byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
+    let incarnation_fits = incarnation.len() == 32 && incarnation.bytes().all(is_hex);
     let addresses_fit = [peers, api]
         .iter()
         .all(|address| (1..=MAX_ADDRESS_LEN).contains(&address.len()));

@@ -105,10 +105,8 @@ impl UnverifiedReceipt {
             let hash = b64::decode_hash(line)
                 .ok_or_else(|| malformed(number, "expected the base64 of a hash"))?;
             if hashes.len() >= MAX_PROOF_HASHES {
-                return Err(malformed(
-                    number,
-                    format!("more than {MAX_PROOF_HASHES} hashes"),
-                ));
+                let what = format!("more than {MAX_PROOF_HASHES} hashes");
+                return Err(malformed(number, what));
             }
             hashes.push(hash);
         }

@@ -8,8 +8,6 @@
 //!        %s"until " num LF            ; seconds, at most 600 after `time`
 //! ```
 
-use core::fmt;
-
 use caucus::parse_number;
 use note::UnixSeconds;
 
@@ -25,7 +23,8 @@ const MAX_SECONDS: u64 = 600;
 const SKEW_SECONDS: u64 = 60;
 
 /// A request to read. Its `Display` is the text that is signed.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+#[display("{HEADING}\n{header}until {until}\n")]
 pub struct ReadRequest {
     /// The election, the request's id and its time.
     pub header: Header,
@@ -55,11 +54,5 @@ impl ReadRequest {
         let (time, until) = (self.header.time.get(), self.until.get());
         until.saturating_sub(time) <= MAX_SECONDS
             && (time.saturating_sub(SKEW_SECONDS)..until).contains(&now.get())
-    }
-}
-
-impl fmt::Display for ReadRequest {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{HEADING}\n{}until {}", self.header, self.until)
     }
 }

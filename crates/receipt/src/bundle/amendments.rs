@@ -41,10 +41,8 @@ pub(super) fn apply(election: &mut Election, bundle: &Bundle) {
 
 /// The valid receipts of either the lost amendments or the others, by their leaves.
 fn verify_all(election: &Election, bundle: &Bundle, lost: bool) -> BTreeMap<LeafIndex, Receipt> {
-    let receipts = bundle
-        .files
-        .values()
-        .filter_map(|file| Bundle::amendment_in(file));
+    let files = bundle.files.values();
+    let receipts = files.filter_map(|file| Bundle::amendment_in(file));
     let mut by_leaf = BTreeMap::new();
     for receipt in receipts.take(MAX_RECEIPTS) {
         if let Some(receipt) = receipt.verify(election).receipt()

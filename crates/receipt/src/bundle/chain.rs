@@ -16,7 +16,7 @@ use super::{Bundle, BundleError, BundledManifest};
 use crate::code::ShortCode;
 use crate::fingerprint::Fingerprint;
 use crate::leaf::Leaf;
-use crate::leaf::manifest::{Manifest, NodeLine};
+use crate::leaf::manifest::Manifest;
 use crate::lines::Malformed;
 
 /// One verified version, without its files.
@@ -29,11 +29,8 @@ pub(super) struct Link {
 
 /// The versions, ascending by number, version 1 first.
 pub(super) fn verify(bundle: &Bundle, pinned: Fingerprint) -> Result<Vec<Link>, BundleError> {
-    let mut links = bundle
-        .manifests
-        .iter()
-        .map(Link::read)
-        .collect::<Result<Vec<_>, BundleError>>()?;
+    let links = bundle.manifests.iter().map(Link::read);
+    let mut links = links.collect::<Result<Vec<_>, _>>()?;
     links.sort_by_key(|link| (link.manifest.version, link.hash));
     links.dedup_by_key(|link| link.hash);
     let first = match links.as_slice() {
@@ -42,11 +39,8 @@ pub(super) fn verify(bundle: &Bundle, pinned: Fingerprint) -> Result<Vec<Link>, 
         [..] => return Err(BundleError::NoManifest),
     };
     if !pinned.matches(&first.hash) {
-        let found = ShortCode::of(&first.hash);
-        return Err(BundleError::NotPinned {
-            found,
-            pinned: pinned.code(),
-        });
+        let (found, pinned) = (ShortCode::of(&first.hash), pinned.code());
+        return Err(BundleError::NotPinned { found, pinned });
     }
     check_endorsed(&first.manifest, first)?;
     for link in links.iter().skip(1) {
@@ -135,22 +129,13 @@ fn check_follows(previous: &Link, link: &Link, first: &Link) -> Result<(), &'sta
 /// Checks that ordinals, ids and keys are never reused. Under the same origin, an earlier ordinal or id must
 /// belong to the same node with the same keys. Under a new origin every node needs new keys.
 fn check_no_reuse(links: &[Link], link: &Link) -> Result<(), String> {
-    let lines = |manifest: &'_ Manifest| -> Vec<NodeLine> {
-        manifest
-            .nodes
-            .iter()
-            .chain(&manifest.spares)
-            .cloned()
-            .collect()
-    };
-    let current = lines(&link.manifest);
     let mut ancestor = Some(link);
     while let Some(previous) = ancestor.and_then(|child| predecessor(links, child).ok()) {
-        for old in lines(&previous.manifest) {
+        for old in previous.manifest.machines() {
             let same_origin = previous.manifest.origin == link.manifest.origin;
-            let reused = current.iter().find(|new| {
+            let reused = link.manifest.machines().find(|new| {
                 if same_origin {
-                    (new.ordinal == old.ordinal || new.id == old.id) && **new != old
+                    (new.ordinal == old.ordinal || new.id == old.id) && *new != old
                 } else {
                     new.log.public_bytes() == old.log.public_bytes()
                         || new.cosigner.public_bytes() == old.cosigner.public_bytes()

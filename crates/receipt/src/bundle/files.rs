@@ -25,11 +25,8 @@ pub(super) struct FileCache<'b> {
 
 impl<'b> FileCache<'b> {
     pub(super) fn new(bundle: &'b Bundle) -> Result<Self, BundleError> {
-        if bundle
-            .files
-            .iter()
-            .any(|(hash, bytes)| sha256(bytes) != *hash)
-        {
+        let mut files = bundle.files.iter();
+        if files.any(|(hash, bytes)| sha256(bytes) != *hash) {
             return Err(BundleError::WrongHash);
         }
         Ok(Self {
@@ -71,23 +68,14 @@ impl<'b> FileCache<'b> {
     /// Checks that the policy files contain exactly the policies that follow from the manifest, because
     /// quorums are counted over the manifest's node lines.
     fn policies(&self, manifest: &Manifest) -> Result<(Policy, Option<Policy>), BundleError> {
-        let file = FileOfVersion {
-            manifest,
-            what: "receipt policy",
-        };
+        let file = FileOfVersion::new(manifest, "receipt policy");
         let parsed = Policy::parse(self.text(&file, &manifest.receipt_policy)?);
+        let parsed = parsed.map_err(|error| file.invalid(error.to_string()))?;
         let derived = Policy::receipt_for(manifest);
-        if parsed
-            .map_err(|error| file.invalid(error.to_string()))?
-            .to_string()
-            != derived.to_string()
-        {
+        if parsed.to_string() != derived.to_string() {
             return Err(file.invalid("it must require a majority of the node lines"));
         }
-        let file = FileOfVersion {
-            manifest,
-            what: "final policy",
-        };
+        let file = FileOfVersion::new(manifest, "final policy");
         if !Policy::is_final_file(manifest, self.text(&file, &manifest.final_policy)?) {
             return Err(file.invalid("it is not the strong quorum and an outside witness"));
         }
@@ -98,10 +86,7 @@ impl<'b> FileCache<'b> {
         if let Some(rules) = self.rules.get(&manifest.rules) {
             return Ok(Arc::clone(rules));
         }
-        let file = FileOfVersion {
-            manifest,
-            what: "rule",
-        };
+        let file = FileOfVersion::new(manifest, "rule");
         let rules = Rules::parse(self.text(&file, &manifest.rules)?)
             .map(Arc::new)
             .map_err(|error| file.invalid(error.to_string()))?;
@@ -110,10 +95,7 @@ impl<'b> FileCache<'b> {
     }
 
     fn roster(&mut self, manifest: &Manifest, rules: &Rules) -> Result<Arc<Roster>, BundleError> {
-        let file = FileOfVersion {
-            manifest,
-            what: "roster",
-        };
+        let file = FileOfVersion::new(manifest, "roster");
         let roster = match self.rosters.get(&manifest.roster.hash) {
             Some(roster) => Arc::clone(roster),
             None => Roster::parse(self.text(&file, &manifest.roster.hash)?)
@@ -128,10 +110,7 @@ impl<'b> FileCache<'b> {
     }
 
     fn roll(&mut self, manifest: &Manifest, roster: &Roster) -> Result<Arc<Roll>, BundleError> {
-        let file = FileOfVersion {
-            manifest,
-            what: "roll",
-        };
+        let file = FileOfVersion::new(manifest, "roll");
         let roll = match self.rolls.get(&manifest.roll.hash) {
             Some(roll) => Arc::clone(roll),
             None => Roll::parse(self.text(&file, &manifest.roll.hash)?)
@@ -165,11 +144,9 @@ fn check_chair_keys(manifest: &Manifest, roll: &Roll, roster: &Roster) -> Result
             return Err(format!("the key of `{unit}`, slot {slot}, is listed twice"));
         }
     }
-    let units = roll
-        .keys()
-        .map(|(unit, _, _)| unit)
-        .chain(roll.vouchers().map(|(unit, _)| unit));
-    match units.into_iter().find(|unit| roster.unit(unit).is_none()) {
+    let key_units = roll.keys().map(|(unit, _, _)| unit);
+    let mut units = key_units.chain(roll.vouchers().map(|(unit, _)| unit));
+    match units.find(|unit| roster.unit(unit).is_none()) {
         Some(unit) => Err(format!("there is no unit `{unit}` in the roster")),
         None => Ok(()),
     }
@@ -181,7 +158,11 @@ struct FileOfVersion<'m> {
     what: &'static str,
 }
 
-impl FileOfVersion<'_> {
+impl<'m> FileOfVersion<'m> {
+    const fn new(manifest: &'m Manifest, what: &'static str) -> Self {
+        Self { manifest, what }
+    }
+
     fn missing(&self) -> BundleError {
         BundleError::MissingFile {
             version: self.manifest.version,

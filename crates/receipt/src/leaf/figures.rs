@@ -66,12 +66,8 @@ impl MediaType {
     /// Checks the form; any type of that form is accepted.
     pub fn parse(text: &str) -> Option<Self> {
         let (kind, subtype) = text.split_once('/')?;
-        let is_token = |part: &str| {
-            !part.is_empty()
-                && part
-                    .bytes()
-                    .all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'.' | b'+' | b'-'))
-        };
+        let is_allowed = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'.' | b'+' | b'-');
+        let is_token = |part: &str| !part.is_empty() && part.bytes().all(is_allowed);
         (text.len() <= 64 && is_token(kind) && is_token(subtype)).then(|| Self(text.into()))
     }
 
@@ -135,26 +131,16 @@ impl Count for Option<u64> {
 impl<N: Count> Field for Figures<N> {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
         let cells = if lines.is_at("cell") {
-            lines.list(
-                "cell",
-                "<column> <group or -> <number>",
-                MAX_CELLS,
-                |text| {
-                    let [column, group, number] = lines::fields(text)?;
-                    let cell = cell(column, group)?;
-                    Some((cell.clone(), (cell, N::parse(number)?)))
-                },
-            )?
+            lines.list("cell", CELL_SHAPE, MAX_CELLS, |text| {
+                let [column, group, number] = lines::fields(text)?;
+                let cell = cell(column, group)?;
+                Some((cell.clone(), (cell, N::parse(number)?)))
+            })?
         } else {
             read_iowa_2020(lines)?
         };
         let ties = lines.repeated("tie", TIE_SHAPE, MAX_TIES, parse_tie)?;
-        let evidence = lines.list(
-            "evidence",
-            "<hash> <media type> <bytes>",
-            MAX_EVIDENCE,
-            Evidence::parse,
-        )?;
+        let evidence = lines.list("evidence", EVIDENCE_SHAPE, MAX_EVIDENCE, Evidence::parse)?;
         Ok(Self {
             worksheet: Worksheet::new(cells, ties),
             evidence,
@@ -177,7 +163,7 @@ pub(super) fn cell(column: &str, group: &str) -> Option<Cell> {
 /// Reads the cells of a sheet of Iowa 2020, which has its own lines.
 fn read_iowa_2020<N: Count>(lines: &mut Lines<'_>) -> Result<Vec<(Cell, N)>, Malformed> {
     let attendees = lines.value("attendees", "<number>", N::parse)?;
-    let votes = lines.list("votes", "<1 or 2> <group> <number>", usize::MAX, |text| {
+    let mut votes = lines.list("votes", "<1 or 2> <group> <number>", usize::MAX, |text| {
         let [round, group, number] = lines::fields(text)?;
         let round = Round::parse(round)?;
         let cell = Cell::of(round.column(), &GroupId::parse(group).ok()?);
@@ -190,15 +176,10 @@ fn read_iowa_2020<N: Count>(lines: &mut Lines<'_>) -> Result<Vec<(Cell, N)>, Mal
     })?;
     // A worksheet keeps its cells in this order: `final` is before `first`.
     let first_count = votes.partition_point(|(cell, _)| cell.column == ColumnId::FIRST);
-    let mut cells = Vec::with_capacity(
-        votes
-            .len()
-            .saturating_add(delegates.len())
-            .saturating_add(1),
-    );
+    let group_cells = votes.len().saturating_add(delegates.len());
+    let mut cells = Vec::with_capacity(group_cells.saturating_add(1));
     cells.push((Cell::total(ColumnId::ATTENDEES), attendees));
     cells.extend(delegates);
-    let mut votes = votes;
     votes.rotate_left(first_count);
     cells.extend(votes);
     Ok(cells)
@@ -307,6 +288,8 @@ impl Round {
     }
 }
 
+pub(super) const CELL_SHAPE: &str = "<column> <group or -> <number>";
+const EVIDENCE_SHAPE: &str = "<hash> <media type> <bytes>";
 const TIE_SHAPE: &str =
     "<award|reduce|merge> <groups, ascending> <one of them> <coin|straws|cards>";
 
@@ -317,13 +300,8 @@ fn parse_tie(text: &str) -> Option<Tie> {
         .map(|group| GroupId::parse(group).ok())
         .collect::<Option<_>>()?;
     let settled_for = GroupId::parse(settled_for).ok()?;
-    Tie::new(
-        TieKind::parse(kind)?,
-        groups,
-        settled_for,
-        Chance::parse(chance)?,
-    )
-    .ok()
+    let (kind, chance) = (TieKind::parse(kind)?, Chance::parse(chance)?);
+    Tie::new(kind, groups, settled_for, chance).ok()
 }
 
 fn write_tie(f: &mut fmt::Formatter<'_>, tie: &Tie) -> fmt::Result {

@@ -103,10 +103,8 @@ impl CertifiedTotals {
     }
 
     fn named_in(reason: &StatedReason) -> Option<Self> {
-        let (index, hash) = reason
-            .as_str()
-            .strip_prefix("certified totals ")?
-            .split_once(' ')?;
+        let rest = reason.as_str().strip_prefix("certified totals ")?;
+        let (index, hash) = rest.split_once(' ')?;
         Some(Self {
             index: LeafIndex::new(parse_number(index)?),
             hash: LeafHash::from_hash(b64::decode_hash(hash)?),

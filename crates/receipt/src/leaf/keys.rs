@@ -70,10 +70,8 @@ impl Enrol {
         if let Place::Slot { unit, slot } = &place {
             let name = alloc::format!("{}/{unit}/{}", header.election, slot);
             if key.name().as_str() != name {
-                return Err(Malformed::new(
-                    line,
-                    alloc::format!("the key must be named `{name}`"),
-                ));
+                let what = alloc::format!("the key must be named `{name}`");
+                return Err(Malformed::new(line, what));
             }
         }
         let replaces = lines.optional("replaces", "<key name> <key id>", KeyReference::parse)?;

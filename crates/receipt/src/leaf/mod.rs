@@ -169,10 +169,8 @@ impl Leaf {
         check_signature_order(note)?;
         let leaf = Self::parse_lines(note.text(), |_| Ok(Lines::from_note(note)))?;
         if leaf.kind() == LeafKind::Totals {
-            return Err(Malformed::new(
-                1,
-                "totals are derived and must not be signed",
-            ));
+            let what = "totals are derived and must not be signed";
+            return Err(Malformed::new(1, what));
         }
         Ok(leaf)
     }

@@ -59,11 +59,8 @@ impl Submission {
     pub(super) fn write(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "unit {}", self.unit)?;
         writeln!(f, "seq {}", self.seq)?;
-        writeln!(
-            f,
-            "supersedes {}",
-            lines::leaf_or_dash(self.supersedes.as_ref())
-        )?;
+        let supersedes = lines::hash_or_dash(self.supersedes.as_ref().map(LeafHash::as_hash));
+        writeln!(f, "supersedes {supersedes}")?;
         if let Some(channel) = self.channel {
             writeln!(f, "channel {channel}")?;
         }

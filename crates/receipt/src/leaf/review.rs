@@ -9,7 +9,7 @@ use merkle::LeafHash;
 use note::b64;
 
 use super::field::{Field, fields};
-use super::figures;
+use super::figures::{self, CELL_SHAPE};
 use super::header::{Answered, Header, StatedReason};
 use crate::lines::{self, Lines, Malformed};
 use crate::words::words;
@@ -112,10 +112,8 @@ pub struct FindingName(String);
 impl FindingName {
     /// Checks length and characters.
     pub fn parse(text: &str) -> Option<Self> {
-        let is_valid = (1..=64).contains(&text.len())
-            && text
-                .bytes()
-                .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
+        let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'_';
+        let is_valid = (1..=64).contains(&text.len()) && text.bytes().all(is_allowed);
         is_valid.then(|| Self(text.into()))
     }
 
@@ -204,12 +202,11 @@ impl ClaimedCell {
 
 impl Dispute {
     pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
-        const SHAPE: &str = "<column> <group or -> <number>";
         let unit = Field::read(lines, "unit")?;
         let of = Field::read(lines, "of")?;
-        let cells = lines.list("cell", SHAPE, MAX_CELLS, ClaimedCell::parse)?;
+        let cells = lines.list("cell", CELL_SHAPE, MAX_CELLS, ClaimedCell::parse)?;
         if cells.is_empty() {
-            return Err(lines.error(alloc::format!("expected `cell {SHAPE}`")));
+            return Err(lines.error(alloc::format!("expected `cell {CELL_SHAPE}`")));
         }
         Ok(Self {
             header,

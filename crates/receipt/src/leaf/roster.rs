@@ -53,19 +53,14 @@ pub enum Amendment {
 impl Field for Amendment {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
         if lines.is_at("add") {
-            return lines
-                .value("add", "unit <as in the roster>", |text| {
-                    Unit::parse_line(text).ok()
-                })
-                .map(Self::Add);
+            let parse = |text| Unit::parse_line(text).ok().map(Self::Add);
+            return lines.value("add", "unit <as in the roster>", parse);
         }
         if lines.is_at("close") {
-            return lines
-                .value("close", "unit <unit>", |text| match lines::fields(text)? {
-                    ["unit", unit] => UnitId::parse(unit).ok(),
-                    [_, _] => None,
-                })
-                .map(Self::Close);
+            return lines.value("close", "unit <unit>", |text| match lines::fields(text)? {
+                ["unit", unit] => UnitId::parse(unit).ok().map(Self::Close),
+                [_, _] => None,
+            });
         }
         if lines.is_at("merge") {
             return lines.value("merge", "<from> <into> <delegates>", |text| {
@@ -80,9 +75,8 @@ impl Field for Amendment {
             });
         }
         if lines.is_at("withdraw") {
-            return lines
-                .value("withdraw", "<group>", |text| GroupId::parse(text).ok())
-                .map(Self::Withdraw);
+            let parse = |text| GroupId::parse(text).ok().map(Self::Withdraw);
+            return lines.value("withdraw", "<group>", parse);
         }
         Err(lines.error("expected `add`, `close`, `merge` or `withdraw`"))
     }

@@ -122,6 +122,7 @@ impl fmt::Display for TotalsRow {
 
 impl DerivedTotals {
     pub(super) fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
+        const ROW_SHAPE: &str = "<group or -> <sum> … [<fraction>]";
         Ok(Self {
             election: lines.value("election", "<election>", |text| {
                 ElectionId::parse(text).ok()
@@ -130,12 +131,7 @@ impl DerivedTotals {
             of: lines.value("of", "<leaf index>", |text| {
                 parse_number(text).map(LeafIndex::new)
             })?,
-            rows: lines.list(
-                "row",
-                "<group or -> <sum> … [<fraction>]",
-                usize::MAX,
-                TotalsRow::parse,
-            )?,
+            rows: lines.list("row", ROW_SHAPE, usize::MAX, TotalsRow::parse)?,
             results: lines.value("results", "<hash>", lines::hash)?,
         })
     }

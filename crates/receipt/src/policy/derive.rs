@@ -41,10 +41,7 @@ impl Policy {
         if manifest.witnesses.is_empty() {
             return None;
         }
-        let witnesses = manifest
-            .witnesses
-            .iter()
-            .map(|witness| witness.id.to_string());
+        let witnesses = manifest.witnesses.iter().map(|it| it.id.to_string());
         let outside = Group {
             name: OUTSIDE.to_string(),
             needed: Threshold::Any,
@@ -86,10 +83,7 @@ impl Policy {
 
     fn new(manifest: &Manifest, groups: Vec<Group>, quorum: &str) -> Self {
         let nodes = manifest.nodes.iter().map(|node| (&node.id, &node.cosigner));
-        let outside = manifest
-            .witnesses
-            .iter()
-            .map(|witness| (&witness.id, &witness.key));
+        let outside = manifest.witnesses.iter().map(|it| (&it.id, &it.key));
         let logs = manifest.log_keys().cloned();
         Self {
             logs: logs.map(|key| PolicyLog { key, url: None }).collect(),
@@ -121,10 +115,6 @@ fn node_group(manifest: &Manifest, count: usize) -> Group {
     Group {
         name: NODES.to_string(),
         needed: Threshold::Count(count),
-        members: manifest
-            .nodes
-            .iter()
-            .map(|node| node.id.to_string())
-            .collect(),
+        members: manifest.nodes.iter().map(|it| it.id.to_string()).collect(),
     }
 }

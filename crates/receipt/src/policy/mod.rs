@@ -188,11 +188,8 @@ impl Policy {
         let mut met: BTreeSet<&str> = witnesses.filter(|name| signed_by.contains(name)).collect();
         // Members are defined above their group, so one pass in the file's order is enough.
         for group in &self.groups {
-            let present = group
-                .members
-                .iter()
-                .filter(|name| met.contains(name.as_str()))
-                .count();
+            let members = group.members.iter();
+            let present = members.filter(|name| met.contains(name.as_str())).count();
             if present >= group.threshold() {
                 met.insert(&group.name);
             }

@@ -84,39 +84,28 @@ impl PolicyReader {
         }
     }
 
-    fn add_log(&mut self, key: &str, url: Option<&&str>) -> Result<(), Malformed> {
+    fn add_log(&mut self, key: &str, url: Option<&str>) -> Result<(), Malformed> {
         let key = self.parse_key(key, Algorithm::Ed25519)?;
-        if self
-            .logs
-            .iter()
-            .any(|log| log.key.public_bytes() == key.public_bytes())
-        {
+        let mut logs = self.logs.iter();
+        if logs.any(|log| log.key.public_bytes() == key.public_bytes()) {
             return Err(self.error("the log's key is listed twice"));
         }
         self.check_limit(self.logs.len())?;
-        self.logs.push(PolicyLog {
-            key,
-            url: url.map(|url| (*url).to_string()),
-        });
+        let url = url.map(String::from);
+        self.logs.push(PolicyLog { key, url });
         Ok(())
     }
 
-    fn add_witness(&mut self, name: &str, key: &str, url: Option<&&str>) -> Result<(), Malformed> {
+    fn add_witness(&mut self, name: &str, key: &str, url: Option<&str>) -> Result<(), Malformed> {
         let key = self.parse_key(key, Algorithm::CosignatureV1)?;
-        if self
-            .witnesses
-            .iter()
-            .any(|it| it.key.public_bytes() == key.public_bytes())
-        {
+        let mut witnesses = self.witnesses.iter();
+        if witnesses.any(|it| it.key.public_bytes() == key.public_bytes()) {
             return Err(self.error("the witness's key is listed twice"));
         }
         self.check_limit(self.witnesses.len())?;
         let name = self.define(name)?;
-        self.witnesses.push(PolicyWitness {
-            name,
-            key,
-            url: url.map(|url| (*url).to_string()),
-        });
+        let url = url.map(String::from);
+        self.witnesses.push(PolicyWitness { name, key, url });
         Ok(())
     }
 

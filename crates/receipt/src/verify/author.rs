@@ -113,25 +113,18 @@ fn signatories(
     let mut people = Vec::new();
     let mut unknown_key = None;
     for line in note.signatures() {
-        match find_key(version, line) {
-            None => unknown_key = unknown_key.or_else(|| Some(line.name.clone())),
-            Some((place, key)) => {
-                if !rule.allows(leaf.unit(), &place) {
-                    return Err(Reason::WrongSigner {
-                        name: line.name.clone(),
-                    });
-                }
-                if !key.verifies(note.text(), line) {
-                    return Err(Reason::BadSignature {
-                        name: line.name.clone(),
-                    });
-                }
-                people.push(Signatory {
-                    name: line.name.clone(),
-                    place,
-                });
-            }
+        let name = line.name.clone();
+        let Some((place, key)) = find_key(version, line) else {
+            unknown_key.get_or_insert(name);
+            continue;
+        };
+        if !rule.allows(leaf.unit(), &place) {
+            return Err(Reason::WrongSigner { name });
         }
+        if !key.verifies(note.text(), line) {
+            return Err(Reason::BadSignature { name });
+        }
+        people.push(Signatory { name, place });
     }
     if let Some(name) = unknown_key {
         return Ok(Author::NotKnown { name: Some(name) });
@@ -151,10 +144,8 @@ fn find_key(version: &Version, line: &SignatureLine) -> Option<(Place, VerifierK
     if let Some(person) = person {
         return Some((Place::Role(person.role), person.key.clone()));
     }
-    let rest = line
-        .name
-        .as_str()
-        .strip_prefix(manifest.header.election.as_str())?;
+    let election_id = manifest.header.election.as_str();
+    let rest = line.name.as_str().strip_prefix(election_id)?;
     let (unit, slot) = rest.strip_prefix('/')?.split_once('/')?;
     let (unit, slot) = (UnitId::parse(unit).ok()?, Slot::parse(slot)?);
     let key = version
@@ -165,20 +156,11 @@ fn find_key(version: &Version, line: &SignatureLine) -> Option<(Place, VerifierK
 
 fn describe(place: &Place) -> String {
     match place {
-        Place::Slot {
-            unit,
-            slot: Slot::A,
-        } => format!("the chair of unit {unit}"),
-        Place::Slot {
-            unit,
-            slot: Slot::B,
-        } => {
-            format!("the chair of unit {unit}, with the sealed spare key")
-        }
-        Place::Slot {
-            unit,
-            slot: Slot::S,
-        } => format!("the secretary of unit {unit}"),
+        Place::Slot { unit, slot } => match slot {
+            Slot::A => format!("the chair of unit {unit}"),
+            Slot::B => format!("the chair of unit {unit}, with the sealed spare key"),
+            Slot::S => format!("the secretary of unit {unit}"),
+        },
         Place::Role(Role::Admin) => "an administrator".into(),
         Place::Role(Role::Authority) => "the election's authority".into(),
         Place::Role(Role::Observer) => "an observer".into(),

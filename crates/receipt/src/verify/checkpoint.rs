@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use note::{SignatureLine, SignedCheckpoint, VerifierKey};
+use note::{KeyName, SignatureLine, SignedCheckpoint, VerifierKey};
 
 use super::check::{Check, CheckName, Reason};
 use super::receipt::{Cosigner, CosignerPlace, ReceiptLevel};
@@ -53,11 +53,7 @@ pub(super) fn examine(
     checker
         .signers
         .sort_by(|a, b| (a.place, &a.id).cmp(&(b.place, &b.id)));
-    let ids: BTreeSet<&str> = checker
-        .signers
-        .iter()
-        .map(|signer| signer.id.as_str())
-        .collect();
+    let ids: BTreeSet<&str> = checker.signers.iter().map(|it| it.id.as_str()).collect();
     let is_final = version
         .final_policy()
         .is_some_and(|policy| policy.quorum_met(&ids));
@@ -85,9 +81,9 @@ const UNCOUNTED: &str =
 struct LineChecker {
     /// Who signed for the log, or with which key, in words.
     logs: Vec<String>,
-    bad_log: Option<SignatureLine>,
+    bad_log: Option<KeyName>,
     signers: Vec<Cosigner>,
-    bad_cosigner: Option<SignatureLine>,
+    bad_cosigner: Option<KeyName>,
     ignored: Vec<String>,
     has_new_nodes: bool,
 }
@@ -109,7 +105,7 @@ impl LineChecker {
                     None => format!("by node {}", node.id),
                 });
             } else {
-                self.bad_log = Some(line.clone());
+                self.bad_log = Some(line.name.clone());
             }
             return;
         }
@@ -128,7 +124,7 @@ impl LineChecker {
                     place,
                     time,
                 }),
-                Some(_) | None => self.bad_cosigner = Some(line.clone()),
+                Some(_) | None => self.bad_cosigner = Some(line.name.clone()),
             },
             None => self.check_uncounted(line, signed, election, version),
         }
@@ -146,7 +142,7 @@ impl LineChecker {
         let number = version.manifest().version;
         if let Some((key, is_node)) = find_in_any_version(election, line) {
             if !key.signs_checkpoint(checkpoint, line) || signed.repeats(key) {
-                self.bad_cosigner = Some(line.clone());
+                self.bad_cosigner = Some(line.name.clone());
                 return;
             }
             self.has_new_nodes |= is_node;
@@ -170,15 +166,9 @@ impl LineChecker {
     fn log_check(&self) -> Check {
         let name = CheckName::LogSignature;
         match (&self.bad_log, self.logs.as_slice()) {
-            (Some(line), _) => {
-                let sentence = format!("The signature of the log, `{}`, is not valid.", line.name);
-                Check::failed(
-                    name,
-                    Reason::BadLine {
-                        name: line.name.clone(),
-                    },
-                    sentence,
-                )
+            (Some(key), _) => {
+                let sentence = format!("The signature of the log, `{key}`, is not valid.");
+                Check::failed(name, Reason::BadLine { name: key.clone() }, sentence)
             }
             (None, []) => {
                 let sentence = "No node that this bundle knows signed for the log.";
@@ -193,24 +183,13 @@ impl LineChecker {
 
     fn cosignature_check(&self, version: &Version, has_quorum: bool) -> Check {
         let name = CheckName::Cosignatures;
-        if let Some(line) = &self.bad_cosigner {
-            let sentence = format!("The cosignature of `{}` is not valid.", line.name);
-            return Check::failed(
-                name,
-                Reason::BadLine {
-                    name: line.name.clone(),
-                },
-                sentence,
-            );
+        if let Some(key) = &self.bad_cosigner {
+            let sentence = format!("The cosignature of `{key}` is not valid.");
+            return Check::failed(name, Reason::BadLine { name: key.clone() }, sentence);
         }
-        let names_where = |wanted: fn(CosignerPlace) -> bool| {
-            let names: Vec<&str> = self
-                .signers
-                .iter()
-                .filter(|signer| wanted(signer.place))
-                .map(|signer| signer.id.as_str())
-                .collect();
-            names
+        let names_where = |wanted: fn(CosignerPlace) -> bool| -> Vec<&str> {
+            let signers = self.signers.iter().filter(|signer| wanted(signer.place));
+            signers.map(|signer| signer.id.as_str()).collect()
         };
         let nodes = names_where(|place| place != CosignerPlace::Witness);
         let witnesses = names_where(|place| place == CosignerPlace::Witness);
@@ -244,12 +223,9 @@ fn find_in_any_version<'e>(
     let claims = |key: &&VerifierKey| key.claims(line);
     election.versions().iter().find_map(|version| {
         let manifest = version.manifest();
-        let machines = || manifest.nodes.iter().chain(&manifest.spares);
         let keys = |node: &'e NodeLine| [&node.log, &node.cosigner];
-        let node = machines()
-            .flat_map(keys)
-            .find(claims)
-            .map(|key| (key, true));
+        let node_key = manifest.machines().flat_map(keys).find(claims);
+        let node = node_key.map(|key| (key, true));
         let witness = || manifest.witnesses.iter().map(|it| &it.key).find(claims);
         node.or_else(|| witness().map(|key| (key, false)))
     })

@@ -41,11 +41,8 @@ pub(super) fn read(entry: Option<&[u8]>, election: &Election) -> ReadEntry {
                 return unread(Check::not_checked(name, sentence));
             }
             let sentence = format!("The report is not one that the log accepts: {malformed}.");
-            return unread(Check::failed(
-                name,
-                Reason::MalformedEntry(malformed),
-                sentence,
-            ));
+            let reason = Reason::MalformedEntry(malformed);
+            return unread(Check::failed(name, reason, sentence));
         }
     };
     if !leaf.is_of(election.id(), election.genesis()) {

@@ -85,17 +85,14 @@ impl Claim<'_> {
             read.check,
             author_check,
         ]);
-        let manifest = version
-            .unwrap_or_else(|| election.latest())
-            .manifest()
-            .version;
+        let version = version.unwrap_or_else(|| election.latest());
         let facts = CheckFacts {
             leaf: read.leaf,
             author,
             level: lines.level,
             signers: lines.signers,
             has_new_nodes: lines.has_new_nodes,
-            manifest,
+            manifest: version.manifest().version,
         };
         Verification {
             verdict: self.verdict(election, &checks, facts),
@@ -177,17 +174,13 @@ impl Claim<'_> {
         }
         let expected = &election.latest().manifest().origin;
         let sentence = if origin == expected {
-            format!(
-                "The log `{origin}` cannot have had only {} leaves.",
-                checkpoint.size
-            )
+            let size = checkpoint.size;
+            format!("The log `{origin}` cannot have had only {size} leaves.")
         } else {
             format!("The receipt is of the log `{origin}`; this election's is `{expected}`.")
         };
-        (
-            Check::failed(CheckName::Origin, Reason::WrongLog, sentence),
-            None,
-        )
+        let check = Check::failed(CheckName::Origin, Reason::WrongLog, sentence);
+        (check, None)
     }
 
     fn check_inclusion(&self) -> Check {

@@ -45,10 +45,8 @@ pub(super) fn validate(manifest: &Manifest, starts: &LineNumbers) -> Result<(), 
     check_people(manifest, starts, &mut used)?;
     check_machines(manifest, starts, &mut used)?;
     if manifest.opens > manifest.closes {
-        return Err(Malformed::new(
-            line_at(starts.opens, 1),
-            "it closes before it opens",
-        ));
+        let line = line_at(starts.opens, 1);
+        return Err(Malformed::new(line, "it closes before it opens"));
     }
     Ok(())
 }
@@ -57,10 +55,8 @@ pub(super) fn validate(manifest: &Manifest, starts: &LineNumbers) -> Result<(), 
 fn check_version(manifest: &Manifest) -> Result<(), Malformed> {
     let is_first = manifest.version == 1;
     if is_first != manifest.header.genesis.is_none() {
-        return Err(Malformed::new(
-            GENESIS_LINE,
-            "only version 1 has `genesis -`",
-        ));
+        let what = "only version 1 has `genesis -`";
+        return Err(Malformed::new(GENESIS_LINE, what));
     }
     if is_first != manifest.previous.is_none() {
         let line = line_at(VERSION_LINE, 1);
@@ -73,17 +69,14 @@ fn check_version(manifest: &Manifest) -> Result<(), Malformed> {
         let what = "version 1 is no successor and recovers nothing";
         return Err(Malformed::new(VERSION_LINE, what));
     }
-    match &manifest.recovered {
-        Some(recovered) if recovered.origin == manifest.origin => Err(Malformed::new(
-            VERSION_LINE,
-            "a recovered log needs a new origin",
-        )),
-        None if !manifest.lost.is_empty() => Err(Malformed::new(
-            VERSION_LINE,
-            "`lost` belongs to a recovered log",
-        )),
-        Some(_) | None => Ok(()),
-    }
+    let what = match &manifest.recovered {
+        Some(recovered) if recovered.origin == manifest.origin => {
+            "a recovered log needs a new origin"
+        }
+        None if !manifest.lost.is_empty() => "`lost` belongs to a recovered log",
+        Some(_) | None => return Ok(()),
+    };
+    Err(Malformed::new(VERSION_LINE, what))
 }
 
 fn check_people(
@@ -112,10 +105,8 @@ fn check_people(
     }
     let count = u64::try_from(names.len()).unwrap_or(u64::MAX);
     if manifest.authority.threshold > count {
-        return Err(Malformed::new(
-            authority_line,
-            "the threshold is above the number of names",
-        ));
+        let what = "the threshold is above the number of names";
+        return Err(Malformed::new(authority_line, what));
     }
     for (role, needed) in MIN_KEYS {
         if manifest.keys_of(role).count() < needed {
@@ -136,12 +127,8 @@ fn check_machines(
     }
     // A receipt has one line of the log and may have one of each cosigner. Verifiers read at most
     // `MAX_SIGNATURES` lines.
-    let lines = manifest
-        .nodes
-        .len()
-        .saturating_add(manifest.witnesses.len())
-        .saturating_add(1);
-    if lines > MAX_SIGNATURES {
+    let (nodes, witnesses) = (manifest.nodes.len(), manifest.witnesses.len());
+    if nodes.saturating_add(witnesses).saturating_add(1) > MAX_SIGNATURES {
         let what =
             format!("more nodes and witnesses than a checkpoint has lines ({MAX_SIGNATURES})");
         return Err(Malformed::new(starts.nodes, what));
@@ -179,10 +166,8 @@ fn check_machine(
     used: &mut UsedNames,
 ) -> Result<(), Malformed> {
     if !used.ordinals.insert(node.ordinal) {
-        return Err(Malformed::new(
-            line,
-            format!("ordinal {} is listed twice", node.ordinal),
-        ));
+        let what = format!("ordinal {} is listed twice", node.ordinal);
+        return Err(Malformed::new(line, what));
     }
     used.add_id(line, &node.id)?;
     if node.log.name() != manifest.origin.key_name() {
@@ -191,10 +176,8 @@ fn check_machine(
     }
     let name = format!("{}/{}", manifest.origin, node.id);
     if node.cosigner.name().as_str() != name {
-        return Err(Malformed::new(
-            line,
-            format!("the cosigner key must be named `{name}`"),
-        ));
+        let what = format!("the cosigner key must be named `{name}`");
+        return Err(Malformed::new(line, what));
     }
     // All log keys have the origin as their name. Only the names of cosigner keys must be unique.
     used.add_name(line, &node.cosigner)?;
@@ -218,20 +201,16 @@ impl UsedNames {
         if self.ids.insert(id.to_string()) {
             return Ok(());
         }
-        Err(Malformed::new(
-            line,
-            format!("the id `{id}` is listed twice"),
-        ))
+        let what = format!("the id `{id}` is listed twice");
+        Err(Malformed::new(line, what))
     }
 
     fn add_name(&mut self, line: u32, key: &VerifierKey) -> Result<(), Malformed> {
         if self.names.insert(key.name().to_string()) {
             return Ok(());
         }
-        Err(Malformed::new(
-            line,
-            format!("the key name `{}` is listed twice", key.name()),
-        ))
+        let what = format!("the key name `{}` is listed twice", key.name());
+        Err(Malformed::new(line, what))
     }
 
     /// Refuses a key that was used before. A key with two roles would count as two signers.
@@ -239,9 +218,7 @@ impl UsedNames {
         if self.keys.insert(*key.public_bytes()) {
             return Ok(());
         }
-        Err(Malformed::new(
-            line,
-            format!("the key of `{}` is listed twice", key.name()),
-        ))
+        let what = format!("the key of `{}` is listed twice", key.name());
+        Err(Malformed::new(line, what))
     }
 }

@@ -38,12 +38,11 @@ impl Manifest {
             Some((text, lines::hash(text)?))
         })?;
         let members = Members::read(lines)?;
-        let opens_line = lines.number();
-        let tail = ManifestTail::read(lines)?;
         let starts = LineNumbers {
-            opens: opens_line,
+            opens: lines.number(),
             ..members.starts
         };
+        let seconds = |text: &str| parse_number(text).map(UnixSeconds::new);
         let manifest = Self {
             header,
             version,
@@ -58,13 +57,14 @@ impl Manifest {
             nodes: members.nodes,
             spares: members.spares,
             witnesses: members.witnesses,
-            opens: tail.opens,
-            closes: tail.closes,
-            receipt_policy: tail.receipt_policy,
-            final_policy: tail.final_policy,
-            roll: tail.roll,
-            roster: tail.roster,
-            rules: tail.rules,
+            opens: lines.value("opens", "<seconds>", seconds)?,
+            closes: lines.value("closes", "<seconds>", seconds)?,
+            receipt_policy: lines
+                .value("policy", "receipt <hash>", |it| named_hash(it, "receipt"))?,
+            final_policy: lines.value("policy", "final <hash>", |it| named_hash(it, "final"))?,
+            roll: lines.value("roll", "<count> <hash>", counted_file)?,
+            roster: lines.value("roster", "<count> <hash>", counted_file)?,
+            rules: lines.value("rules", "<hash>", lines::hash)?,
         };
         check::validate(&manifest, &starts)?;
         Ok(manifest)
@@ -72,11 +72,8 @@ impl Manifest {
 
     pub(crate) fn write(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "version {}", self.version)?;
-        writeln!(
-            f,
-            "previous {}",
-            lines::hash_or_dash(self.previous.as_ref())
-        )?;
+        let previous = lines::hash_or_dash(self.previous.as_ref());
+        writeln!(f, "previous {previous}")?;
         match self.effect {
             Effect::WithItsLeaf => {}
             Effect::OnceActivated => writeln!(f, "successor")?,
@@ -104,17 +101,9 @@ impl Manifest {
     fn write_machines(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let nodes = self.nodes.iter().map(|node| ("node", node));
         let spares = self.spares.iter().map(|node| ("spare", node));
-        for (
-            keyword,
-            NodeLine {
-                ordinal,
-                id,
-                log,
-                cosigner,
-            },
-        ) in nodes.chain(spares)
-        {
-            writeln!(f, "{keyword} {ordinal} {id} {log} {cosigner}")?;
+        for (keyword, node) in nodes.chain(spares) {
+            let (ordinal, id) = (node.ordinal, &node.id);
+            writeln!(f, "{keyword} {ordinal} {id} {} {}", node.log, node.cosigner)?;
         }
         for WitnessLine { id, key } in &self.witnesses {
             writeln!(f, "witness {id} {key}")?;
@@ -125,24 +114,15 @@ impl Manifest {
     fn write_files(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "opens {}", self.opens)?;
         writeln!(f, "closes {}", self.closes)?;
-        writeln!(
-            f,
-            "policy receipt {}",
-            b64::encode_hash(&self.receipt_policy)
-        )?;
-        writeln!(f, "policy final {}", b64::encode_hash(&self.final_policy))?;
-        writeln!(
-            f,
-            "roll {} {}",
-            self.roll.count,
-            b64::encode_hash(&self.roll.hash)
-        )?;
-        writeln!(
-            f,
-            "roster {} {}",
-            self.roster.count,
-            b64::encode_hash(&self.roster.hash)
-        )?;
+        for (level, hash) in [
+            ("receipt", self.receipt_policy),
+            ("final", self.final_policy),
+        ] {
+            writeln!(f, "policy {level} {}", b64::encode_hash(&hash))?;
+        }
+        for (name, CountedFile { count, hash }) in [("roll", self.roll), ("roster", self.roster)] {
+            writeln!(f, "{name} {count} {}", b64::encode_hash(&hash))?;
+        }
         writeln!(f, "rules {}", b64::encode_hash(&self.rules))
     }
 }
@@ -180,35 +160,6 @@ impl Members {
     }
 }
 
-/// The end of a manifest: times and files.
-struct ManifestTail {
-    opens: UnixSeconds,
-    closes: UnixSeconds,
-    receipt_policy: Hash,
-    final_policy: Hash,
-    roll: CountedFile,
-    roster: CountedFile,
-    rules: Hash,
-}
-
-impl ManifestTail {
-    fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
-        let seconds = |text: &str| parse_number(text).map(UnixSeconds::new);
-        Ok(Self {
-            opens: lines.value("opens", "<seconds>", seconds)?,
-            closes: lines.value("closes", "<seconds>", seconds)?,
-            receipt_policy: lines.value("policy", "receipt <hash>", |text| {
-                named_hash(text, "receipt")
-            })?,
-            final_policy: lines
-                .value("policy", "final <hash>", |text| named_hash(text, "final"))?,
-            roll: lines.value("roll", "<count> <hash>", counted_file)?,
-            roster: lines.value("roster", "<count> <hash>", counted_file)?,
-            rules: lines.value("rules", "<hash>", lines::hash)?,
-        })
-    }
-}
-
 const NODE_SHAPE: &str = "<ordinal> <id> <log key> <cosigner key>";
 
 fn parse_origin(text: &str) -> Option<Origin> {
@@ -230,23 +181,15 @@ fn authority(text: &str) -> Option<Authority> {
         .split(' ')
         .map(|name| KeyName::parse(name).ok())
         .collect::<Option<Vec<_>>>()?;
-    let ascending = names
-        .iter()
-        .zip(names.iter().skip(1))
-        .all(|(before, after)| before < after);
+    let ascending = names.is_sorted_by(|before, after| before < after);
     let threshold = lines::positive(threshold)?;
     ascending.then_some(Authority { threshold, names })
 }
 
 fn parse_person(text: &str) -> Option<(&str, PersonKey)> {
     let [role, key] = lines::fields(text)?;
-    Some((
-        text,
-        PersonKey {
-            role: Role::parse(role)?,
-            key: person_key(key)?,
-        },
-    ))
+    let (role, key) = (Role::parse(role)?, person_key(key)?);
+    Some((text, PersonKey { role, key }))
 }
 
 fn parse_node(text: &str) -> Option<(u64, NodeLine)> {

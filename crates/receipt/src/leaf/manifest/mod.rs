@@ -232,7 +232,7 @@ impl Manifest {
     /// checkpoint, whichever node leads. It does not show which node signed; the cosigner keys do. `None` if
     /// each machine has its own log key, as in elections of earlier releases.
     pub fn log_key(&self) -> Option<&VerifierKey> {
-        let mut machines = self.nodes.iter().chain(&self.spares).map(|node| &node.log);
+        let mut machines = self.machines().map(|node| &node.log);
         let first = machines.next()?;
         machines.all(|log| log == first).then_some(first)
     }
@@ -245,6 +245,11 @@ impl Manifest {
             self.nodes.len()
         };
         self.nodes.iter().map(|node| &node.log).take(count)
+    }
+
+    /// The nodes, then the spares.
+    pub(crate) fn machines(&self) -> impl Iterator<Item = &NodeLine> {
+        self.nodes.iter().chain(&self.spares)
     }
 
     /// The node with this ordinal. Spares are not searched.
@@ -272,25 +277,19 @@ impl Manifest {
     pub fn endorses(&self, note: &SignedNote) -> Result<(), NotEndorsed> {
         let mut signers = BTreeSet::new();
         for line in note.signatures() {
-            let key = self
-                .keys_of(Role::Authority)
-                .find(|key| key.claims(line))
-                .ok_or_else(|| NotEndorsed::Stranger {
-                    name: line.name.clone(),
-                })?;
+            let name = line.name.clone();
+            let Some(key) = self.keys_of(Role::Authority).find(|key| key.claims(line)) else {
+                return Err(NotEndorsed::Stranger { name });
+            };
             if !key.verifies(note.text(), line) {
-                return Err(NotEndorsed::BadSignature {
-                    name: line.name.clone(),
-                });
+                return Err(NotEndorsed::BadSignature { name });
             }
             signers.insert(key);
         }
         let got = u64::try_from(signers.len()).unwrap_or(u64::MAX);
-        if got < self.authority.threshold {
-            return Err(NotEndorsed::TooFew {
-                need: self.authority.threshold,
-                got,
-            });
+        let need = self.authority.threshold;
+        if got < need {
+            return Err(NotEndorsed::TooFew { need, got });
         }
         Ok(())
     }
