@@ -58,31 +58,19 @@ impl ContraryRecords {
             "signed record differs",
             "signed records differ",
         );
-        let unsettled = self
-            .records
-            .iter()
-            .filter(|(it, _)| it.settled_by.is_none())
-            .count();
-        let state = match unsettled {
+        let records = self.records.iter();
+        let state = match records.filter(|(it, _)| it.settled_by.is_none()).count() {
             0 => "Each was corrected or overruled".to_owned(),
-            count => format!(
-                "{} not settled",
-                counted_as(with_commas(&count), "is", "are")
-            ),
+            count => counted_as(with_commas(&count), "is", "are") + " not settled",
         };
-        let consequence = match (
-            self.unsettled_impact.is_empty(),
-            self.total_impact.is_empty(),
-        ) {
-            (false, _) => format!(
-                "If the unsettled figures are right, {} is different",
-                outcome_phrase(source, &self.unsettled_impact)
-            ),
-            (true, false) => format!(
-                "Figures that were corrected or overruled would have changed {}",
-                outcome_phrase(source, &self.total_impact)
-            ),
-            (true, true) => "No outcome above would change if those figures were right".to_owned(),
+        let consequence = if !self.unsettled_impact.is_empty() {
+            let outcome = outcome_phrase(source, &self.unsettled_impact);
+            format!("If the unsettled figures are right, {outcome} is different")
+        } else if !self.total_impact.is_empty() {
+            let outcome = outcome_phrase(source, &self.total_impact);
+            format!("Figures that were corrected or overruled would have changed {outcome}")
+        } else {
+            "No outcome above would change if those figures were right".to_owned()
         };
         format!(
             "{count_text} from the figures that count. {state}. {consequence}. See the list after the totals."
@@ -97,19 +85,13 @@ impl ContraryRecords {
                 None => format!("NOT SETTLED. {}", unsettled_text(source, record)?),
             };
             if !changed.is_empty() {
-                settled = format!(
-                    "{settled}\nIts figures would change {}.",
-                    outcome_phrase(source, changed)
-                );
+                let outcome = outcome_phrase(source, changed);
+                settled = format!("{settled}\nIts figures would change {outcome}.");
             }
-            let kind = format!(
-                "{}, entry {}",
-                capitalised(&record.kind.to_string()),
-                record.leaf
-            );
+            let kind = capitalised(&record.kind.to_string());
             rows.push(vec![
                 source.unit_name(&record.unit),
-                kind,
+                format!("{kind}, entry {}", record.leaf),
                 cells(&source.night.rules, record),
                 settled,
             ]);
@@ -171,10 +153,8 @@ fn cells(rules: &Rules, record: &ContraryRecord) -> String {
         let claimed = with_commas(stated.get(&cell)?);
         let counted_number = record.counted.as_ref().and_then(|it| it.get(&cell));
         let counted_number = counted_number.map_or_else(|| "none".to_owned(), with_commas);
-        Some(format!(
-            "{}: {claimed} ({counted_number})",
-            cell_name(rules, &cell)
-        ))
+        let name = cell_name(rules, &cell);
+        Some(format!("{name}: {claimed} ({counted_number})"))
     });
     let mut lines: Vec<String> = lines.take(MAX_CELLS).collect();
     let more = record.cells.len().saturating_sub(MAX_CELLS);
@@ -188,10 +168,8 @@ fn cell_name(rules: &Rules, cell: &Cell) -> String {
     let name = columns
         .find(|it| it.id == cell.column)
         .map_or(cell.column.as_str(), |it| &it.name);
-    match (
-        cell.group.as_ref().and_then(|id| rules.row_name(id)),
-        form.columns(),
-    ) {
+    let row = cell.group.as_ref().and_then(|id| rules.row_name(id));
+    match (row, form.columns()) {
         (None, _) => name.to_owned(),
         (Some(row), [only]) if only.id == cell.column => row.to_owned(),
         (Some(row), _) => format!("{row}, {name}"),
@@ -212,10 +190,8 @@ fn unsettled_text(source: &Source<'_>, record: &ContraryRecord) -> Result<String
             "Reviewers have not decided."
         }
     };
-    let reason = source
-        .view
-        .reason_of(record.leaf)?
-        .map(|it| format!(" Its reason: “{it}”"));
+    let reason = source.view.reason_of(record.leaf)?;
+    let reason = reason.map(|it| format!(" Its reason: “{it}”"));
     Ok(state.to_owned() + &reason.unwrap_or_default())
 }
 
@@ -240,11 +216,8 @@ fn settlement(source: &Source<'_>, index: LeafIndex) -> Result<String, Fault> {
         .map(|it| source.day(it.time))
         .unwrap_or_default();
     let reason = ending_with_reason(&leaf);
-    let signers = source
-        .view
-        .changes(index, 1)?
-        .into_iter()
-        .flat_map(|it| it.signers);
+    let changes = source.view.changes(index, 1)?;
+    let signers = changes.into_iter().flat_map(|it| it.signers);
     let signers: Vec<String> = signers.map(|key| key.name.to_string()).collect();
     Ok(format!(
         "{act} on {day}{reason} Entry {index}, signed by {}.",

@@ -46,10 +46,8 @@ impl<'v> Document<'v> {
         ) else {
             return Ok(None);
         };
-        let was_certified = source
-            .night
-            .certification
-            .is_some_and(|it| !it.is_corrected);
+        let certification = source.night.certification;
+        let was_certified = certification.is_some_and(|it| !it.is_corrected);
         let is_overtaken = was_certified && extent.official == Official::Corrected;
         Ok(Some(Self {
             source,
@@ -94,38 +92,23 @@ impl<'v> Document<'v> {
     pub fn statement(&self, paper: Paper) -> Result<Statement, Fault> {
         let (source, night) = (&self.source, &self.source.night);
         let (contrary, history) = (ContraryRecords::read(source)?, History::read(source)?);
-        let opening_day = source.day(self.manifest.opens);
+        let (opening_day, status) = (source.day(self.manifest.opens), self.status());
         let mut blocks = vec![
             Block::Title(format!("Statement of the result\n{}", night.rules.title())),
-            Block::Paragraph(format!(
-                "Reporting opened on {opening_day}. {}",
-                self.status()
-            )),
+            Block::Paragraph(format!("Reporting opened on {opening_day}. {status}")),
         ];
-        blocks.extend(first_page::outcomes(
-            source,
-            self.new_outcomes.unwrap_or_default(),
-        ));
-        blocks.extend(first_page::evidence(
-            source,
-            &self.canvass,
-            &contrary,
-            &history,
-        )?);
+        let new_outcomes = self.new_outcomes.unwrap_or_default();
+        blocks.extend(first_page::outcomes(source, new_outcomes));
+        let evidence = first_page::evidence(source, &self.canvass, &contrary, &history)?;
+        blocks.extend(evidence);
         let (code, signatures) = self.certification()?.unzip();
         blocks.extend(signatures.into_iter().flatten());
         blocks.push(Block::PageBreak);
-        blocks.extend(
-            source
-                .contests
-                .iter()
-                .flat_map(|contest| totals::overall(source, contest)),
-        );
-        blocks.extend(totals::by_area(
-            source,
-            self.lists_precincts,
-            &contrary.units(),
-        ));
+        for contest in &source.contests {
+            blocks.extend(totals::overall(source, contest));
+        }
+        let marked_units = contrary.units();
+        blocks.extend(totals::by_area(source, self.lists_precincts, &marked_units));
         blocks.extend(contrary.table(source)?);
         blocks.extend(first_page::unchecked_precincts(source, &self.canvass)?);
         blocks.extend(history.tables());
@@ -147,15 +130,11 @@ impl<'v> Document<'v> {
 
     /// The code of the certification, and its section. `None` for a draft.
     fn certification(&self) -> Result<Option<(String, [Block; 3])>, Fault> {
-        let certification = self
-            .source
-            .night
-            .certification
-            .filter(|it| !it.is_corrected);
-        let change = certification
-            .map(|it| self.source.view.changes(it.by, 1))
-            .transpose()?;
-        let Some(change) = change.unwrap_or_default().pop() else {
+        let Source { view, night, .. } = &self.source;
+        let Some(certification) = night.certification.filter(|it| !it.is_corrected) else {
+            return Ok(None);
+        };
+        let Some(change) = view.changes(certification.by, 1)?.pop() else {
             return Ok(None);
         };
         let code = ShortCode::of_leaf(&change.leaf.hash).to_string();

@@ -86,14 +86,9 @@ fn precincts_text(source: &Source<'_>) -> Result<String, Fault> {
     let (all, public) = progress(Shown::Everything)?
         .zip(progress(Shown::Released)?)
         .unwrap_or_default();
-    let [included, units, confirmed, reported_once, under_review] = [
-        all.included(),
-        all.units,
-        all.confirmed,
-        all.reported_once,
-        all.under_review,
-    ]
-    .map(|it| with_commas(&it));
+    let [included, units] = [all.included(), all.units].map(|it| with_commas(&it));
+    let [confirmed, reported_once, under_review] =
+        [all.confirmed, all.reported_once, all.under_review].map(|it| with_commas(&it));
     let mut sentences = vec![if all.confirmed == all.included() && all.confirmed > 0 {
         format!(
             "{included} of {units} precincts have reported. A second person has confirmed every report"
@@ -126,42 +121,28 @@ fn paper_text(source: &Source<'_>, canvass: &Canvass) -> String {
         return "No signed paper sheet was typed, so no report was checked against paper."
             .to_owned();
     }
-    let mut sentences = vec![format!(
-        "{} with the figures",
-        counted_as(with_commas(&agrees), "sheet agrees", "sheets agree")
-    )];
-    sentences.extend((overruled > 0).then(|| {
-        format!(
-            "Reviewers overruled {}",
-            counted(with_commas(&overruled), "sheet")
-        )
-    }));
+    let agreeing = counted_as(with_commas(&agrees), "sheet agrees", "sheets agree");
+    let mut sentences = vec![format!("{agreeing} with the figures")];
+    if overruled > 0 {
+        let sheets = counted(with_commas(&overruled), "sheet");
+        sentences.push(format!("Reviewers overruled {sheets}"));
+    }
     if checked < units {
         let is_open = |contest: &&Contest<'_>| {
             let id = contest.announcement.contest;
-            let contest = canvass
-                .contests
-                .iter()
-                .find(|it| id.is_some_and(|id| id.as_str() == it.contest));
+            let mut contests = canvass.contests.iter();
+            let contest = contests.find(|it| id.is_some_and(|id| id.as_str() == it.contest));
             let (counts, lead) =
                 contest.map_or((canvass.counts, &canvass.lead), |it| (it.counts, &it.lead));
             counts.checked < counts.units && !lead.decided
         };
-        let consequence = match source
-            .contests
-            .iter()
-            .filter(is_open)
-            .collect::<Vec<_>>()
-            .as_slice()
-        {
+        let open_contests: Vec<_> = source.contests.iter().filter(is_open).collect();
+        let consequence = match open_contests.as_slice() {
             [] => "cannot change an outcome".to_owned(),
             open_contests => format!("could change {}", source.outcome_phrase(open_contests)),
         };
-        let unchecked_count = counted_as(
-            with_commas(&units.saturating_sub(checked)),
-            "precinct is",
-            "precincts are",
-        );
+        let unchecked = with_commas(&units.saturating_sub(checked));
+        let unchecked_count = counted_as(unchecked, "precinct is", "precincts are");
         sentences.push(format!(
             "{unchecked_count} not checked against paper. That paper {consequence}"
         ));
@@ -190,19 +171,14 @@ pub(crate) fn unchecked_precincts(
             (_, Some(PaperState::Photograph)) => "With only a photograph",
             _ => continue,
         };
-        let name = source
-            .night
-            .roster
-            .unit(&row.unit)
-            .map(|it| source.unit_name(it));
+        let unit = source.night.roster.unit(&row.unit);
+        let name = unit.map(|it| source.unit_name(it));
         names.entry(label).or_default().extend(name);
     }
     for (unit, reason) in source.view.questioned_units()? {
         if reason == OpenReason::Disputed {
-            names
-                .entry("With an open dispute")
-                .or_default()
-                .push(source.unit_name(&unit));
+            let disputed = names.entry("With an open dispute").or_default();
+            disputed.push(source.unit_name(&unit));
         }
     }
     if names.is_empty() {

@@ -53,11 +53,8 @@ impl History {
                 } else {
                     &mut history.before_close
                 };
-                rows.push(vec![
-                    source.date_and_time(header.time),
-                    index.to_string(),
-                    events.join(" "),
-                ]);
+                let time = source.date_and_time(header.time);
+                rows.push(vec![time, index.to_string(), events.join(" ")]);
             }
         }
         Ok(history)
@@ -108,10 +105,8 @@ impl History {
             let edits = amendments
                 .filter(|it| it.leaf.index == index)
                 .flat_map(|it| it.edits);
-            edits
-                .map(|it| it.words(&source.night.rules))
-                .collect::<Vec<_>>()
-                .join("; ")
+            let phrases: Vec<_> = edits.map(|it| it.words(&source.night.rules)).collect();
+            phrases.join("; ")
         } else if let Leaf::Roster(change) = leaf {
             roster_change(source, &change.amendment)?
         } else if let Leaf::Revoke(revoke) = leaf
@@ -151,10 +146,7 @@ impl History {
                 .filter(|it| it.winners != it.contest.ranking.winners());
             let consequence = match changed.map(|it| it.contest).collect::<Vec<_>>().as_slice() {
                 [] => "No outcome has changed".to_owned(),
-                contests => capitalised(&format!(
-                    "{} has changed since",
-                    source.outcome_phrase(contests)
-                )),
+                contests => capitalised(&source.outcome_phrase(contests)) + " has changed since",
             };
             self.predecessor_text = match view.revoked_certification()? {
                 Some(_) => format!(
@@ -221,13 +213,8 @@ fn describe_change(change: &UnitChange, unit_name: &str) -> String {
 
 fn roster_change(source: &Source<'_>, amendment: &Amendment) -> Result<String, Fault> {
     let unit_name = |id| {
-        Ok::<_, Fault>(
-            source
-                .view
-                .unit(id)?
-                .map(|it| source.unit_name(&it.unit))
-                .unwrap_or_default(),
-        )
+        let name = source.view.unit(id)?.map(|it| source.unit_name(&it.unit));
+        Ok::<_, Fault>(name.unwrap_or_default())
     };
     Ok(match amendment {
         Amendment::Add(unit) => format!("the precinct {} was added", source.unit_name(unit)),

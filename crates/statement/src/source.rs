@@ -47,11 +47,8 @@ impl<'v> Source<'v> {
         for summary in Summary::of_contests(view, Shown::Everything)? {
             let (rules, contest) = (summary.rules(), summary.rules().contest());
             let view = view.of_contest(contest.map(|it| it.id));
-            let inputs = (
-                summary.ranking(),
-                Announcement::read(&view, &summary)?,
-                view.scenario()?,
-            );
+            let announcement = Announcement::read(&view, &summary)?;
+            let inputs = (summary.ranking(), announcement, view.scenario()?);
             if let (Some(ranking), Some(announcement), Some(scenario)) = inputs {
                 let name = contest
                     .map_or_else(|| rules.title(), |it| &it.name)
@@ -116,10 +113,8 @@ impl<'v> Source<'v> {
     }
 
     fn format_time(&self, time: UnixSeconds, format: &str) -> String {
-        timestamp(time)
-            .to_zoned(self.zone.clone())
-            .strftime(format)
-            .to_string()
+        let local_time = timestamp(time).to_zoned(self.zone.clone());
+        local_time.strftime(format).to_string()
     }
 }
 

@@ -41,11 +41,8 @@ impl<'r> Figure<'r> {
         let form = rules.form();
         // Delegates are not added up, because their worth differs between counties.
         let is_shown = |id| rules.award().is_none() || form.result().columns().all(|it| it != id);
-        let columns = form
-            .columns()
-            .iter()
-            .enumerate()
-            .filter(|(_, it)| is_shown(it.id));
+        let columns = form.columns().iter().enumerate();
+        let columns = columns.filter(|(_, it)| is_shown(it.id));
         let columns = columns.map(|(position, it)| Self::Column(position, &it.name));
         let result_figure = match rules.award() {
             Some(_) => Some(Self::Equivalents),
@@ -91,11 +88,10 @@ pub(crate) fn overall(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> 
     let sum: Sde = lines.iter().map(|line| line.total.clone()).sum();
     let national = ranking.delegates();
     let mut figures = Figure::all(rules);
-    figures.push(
-        ranking
-            .threshold()
-            .map_or(Figure::Share(&sum), |_| Figure::ShareOfBase(ranking)),
-    );
+    figures.push(match ranking.threshold() {
+        Some(_) => Figure::ShareOfBase(ranking),
+        None => Figure::Share(&sum),
+    });
     figures.extend(national.as_ref().map(Figure::Delegates));
     let name_heading = if rules.is_question() {
         "Answer"
@@ -106,10 +102,8 @@ pub(crate) fn overall(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> 
     let mut blocks = vec![Block::Heading(heading.to_owned())];
     for figures in figures.chunks(MAX_COLUMNS) {
         let rows = lines.iter().map(|line| {
-            let (remark, numbers) = (
-                remark(contest, line),
-                figures.iter().map(|it| it.cell_text(rules, totals, line)),
-            );
+            let remark = remark(contest, line);
+            let numbers = figures.iter().map(|it| it.cell_text(rules, totals, line));
             let cells = once(line_name(line))
                 .chain(numbers)
                 .chain([remark.to_owned()]);
@@ -118,9 +112,8 @@ pub(crate) fn overall(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> 
         let headings = figures.iter().map(|it| it.name()).chain([String::new()]);
         blocks.push(table(name_heading, headings, rows));
     }
-    blocks.push(Block::Note(caucus::with_full_stops(notes(
-        source, contest, totals,
-    ))));
+    let notes = notes(source, contest, totals);
+    blocks.push(Block::Note(caucus::with_full_stops(notes)));
     blocks.extend(delegates(contest));
     blocks
 }
@@ -130,13 +123,10 @@ fn delegates(contest: &Contest<'_>) -> Vec<Block> {
     let Some(rule) = contest.summary.rules().delegation() else {
         return Vec::new();
     };
-    let delegates = contest
-        .ranking
-        .delegates()
-        .filter(|_| rule.total() != rule.at_large);
-    let mut blocks = delegates
-        .map(|it| delegate_table(contest, &it))
-        .unwrap_or_default();
+    let mut blocks = match contest.ranking.delegates() {
+        Some(delegates) if rule.total() != rule.at_large => delegate_table(contest, &delegates),
+        Some(_) | None => Vec::new(),
+    };
     blocks.push(Block::Note(format!(
         "{} The party's own rules decide who gets its delegates, and whether it has others than these.",
         rule.in_words()
@@ -163,41 +153,27 @@ fn delegate_table(contest: &Contest<'_>, delegates: &NationalDelegates) -> Vec<B
     let parts: Vec<(String, &Allocation)> =
         parts.filter(|(_, it)| it.seats > Delegates::ZERO).collect();
     let rows = parts.iter().map(|(name, it)| {
-        let seats = winning_lines
-            .clone()
-            .map(|line| it.of(&line.group))
-            .chain([it.open_seats(), it.seats]);
+        let seats = winning_lines.clone().map(|line| it.of(&line.group));
+        let seats = seats.chain([it.open_seats(), it.seats]);
         (false, name, seats.map(|it| it.to_string()).collect())
     });
-    let headings = winning_lines
-        .clone()
-        .map(line_name)
-        .chain(["Open", "All"].map(str::to_owned));
-    split_tables(
-        "Delegates",
-        &headings.collect::<Vec<_>>(),
-        &rows.collect::<Vec<_>>(),
-    )
+    let mut headings: Vec<String> = winning_lines.clone().map(line_name).collect();
+    headings.extend(["Open", "All"].map(str::to_owned));
+    split_tables("Delegates", &headings, &rows.collect::<Vec<_>>())
 }
 
 fn notes(source: &Source<'_>, contest: &Contest<'_>, totals: &[ResultRow]) -> Vec<String> {
-    let (rules, progress, mut notes) = (
-        contest.summary.rules(),
-        contest.summary.progress(),
-        Vec::new(),
-    );
+    let (rules, progress) = (contest.summary.rules(), contest.summary.progress());
+    let mut notes = Vec::new();
     if source.contests.len() > 1 {
         let [included, units] = [progress.included(), progress.units].map(|it| with_commas(&it));
         notes.push(format!(
             "{included} of {units} precincts with this contest have reported"
         ));
     }
-    let room = totals.iter().filter(|row| row.group.is_none());
-    let room = rules
-        .form()
-        .room()
-        .iter()
-        .zip(room.flat_map(|it| &it.numbers));
+    let room_rows = totals.iter().filter(|row| row.group.is_none());
+    let numbers = room_rows.flat_map(|it| &it.numbers);
+    let room = rules.form().room().iter().zip(numbers);
     let room = room.filter(|(it, _)| rules.has_total_of(it.id));
     notes.extend(room.map(|(it, number)| format!("{}: {}", it.name, with_commas(number))));
     if rules.is_split() {
@@ -206,24 +182,20 @@ fn notes(source: &Source<'_>, contest: &Contest<'_>, totals: &[ResultRow]) -> Ve
                 .to_owned(),
         );
     }
-    notes.extend(match contest.ranking.threshold() {
-        Some(it) => Some(format!(
-            "Shares are of {} {}",
-            with_commas(&it.base),
-            rules.base_name()
-        )),
-        None => (rules.method().marks() > 1).then(|| "Shares are of all marks".to_owned()),
-    });
+    if let Some(threshold) = contest.ranking.threshold() {
+        let base = with_commas(&threshold.base);
+        notes.push(format!("Shares are of {base} {}", rules.base_name()));
+    } else if rules.method().marks() > 1 {
+        notes.push("Shares are of all marks".to_owned());
+    }
     notes
 }
 
 /// What the certified figures mean for a line.
 fn remark(contest: &Contest<'_>, line: &Line) -> &'static str {
     let (announcement, winners) = (&contest.announcement, contest.ranking.winners());
-    match announcement
-        .passed
-        .filter(|_| contest.ranking.in_favour() == Some(line))
-    {
+    let is_in_favour = contest.ranking.in_favour() == Some(line);
+    match announcement.passed.filter(|_| is_in_favour) {
         _ if !announcement.is_certified => "",
         Some(true) => "Passed",
         Some(false) => "Failed",
@@ -263,12 +235,8 @@ pub(crate) fn by_area(
             } else {
                 ""
             };
-            (
-                source.unit_name(unit) + mark,
-                figures
-                    .map(|it| rows_of(contest.summary.rules(), it))
-                    .unwrap_or_default(),
-            )
+            let rows = figures.map(|it| rows_of(contest.summary.rules(), it));
+            (source.unit_name(unit) + mark, rows.unwrap_or_default())
         };
         let precincts: Vec<NamedSums> = units.map(precinct).collect();
         if (lists_precincts || !is_large) && precincts.len() > 1 {
@@ -280,53 +248,30 @@ pub(crate) fn by_area(
         .then_some("* A signed record of this precinct differs from the figures that count.");
     let advice = (is_large && !lists_precincts)
         .then_some("With --precincts, the command at the end also prints each precinct.");
-    blocks.extend(
-        note.into_iter()
-            .chain(advice)
-            .map(|it| Block::Note(it.to_owned())),
-    );
+    let notes = note.into_iter().chain(advice);
+    blocks.extend(notes.map(|it| Block::Note(it.to_owned())));
     blocks
 }
 
 /// A table for each figure of a caucus, or one for the result of a count, with a row for each place and the total.
 fn tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<Block> {
     let (rules, lines) = (contest.summary.rules(), contest.ranking.lines());
-    let total = (
-        "Total".to_owned(),
-        contest
-            .summary
-            .results()
-            .map(|it| it.statewide.clone())
-            .unwrap_or_default(),
-    );
+    let statewide = contest.summary.results().map(|it| it.statewide.clone());
+    let total = ("Total".to_owned(), statewide.unwrap_or_default());
     let (figures, room) = match rules.award() {
         Some(_) => (Figure::all(rules), &[][..]),
         None => (vec![Figure::Result], rules.form().room()),
     };
-    let room = room
-        .iter()
-        .enumerate()
-        .filter(|(_, it)| rules.has_total_of(it.id));
-    let headings: Vec<String> = lines
-        .iter()
-        .map(line_name)
-        .chain(room.clone().map(|(_, it)| it.name.clone()))
-        .collect();
+    let room = room.iter().enumerate();
+    let room = room.filter(|(_, it)| rules.has_total_of(it.id));
+    let room_names = room.clone().map(|(_, it)| it.name.clone());
+    let headings: Vec<String> = lines.iter().map(line_name).chain(room_names).collect();
     let mut blocks = Vec::new();
     for figure in figures {
-        let subject = [
-            rules.contest().map(|_| contest.name.clone()),
-            rules.award().map(|_| figure.name()),
-        ];
-        let subject: String = subject
-            .into_iter()
-            .flatten()
-            .flat_map(|it| [": ".to_owned(), it])
-            .collect();
-        blocks.push(Block::Heading(format!(
-            "By {}{subject}",
-            noun.to_lowercase()
-        )));
+        let mut heading = vec![format!("By {}", noun.to_lowercase())];
+        heading.extend(rules.contest().map(|_| contest.name.clone()));
+        heading.extend(rules.award().map(|_| figure.name()));
+        blocks.push(Block::Heading(heading.join(": ")));
         let numbers = |rows: &[ResultRow]| -> Vec<String> {
             let room_row = rows.iter().find(|it| it.group.is_none());
             let room_cells = room.clone().map(|(index, _)| {
@@ -334,11 +279,8 @@ fn tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<Block>
                     .and_then(|it| it.numbers.get(index))
                     .map_or_else(|| "-".to_owned(), with_commas)
             });
-            lines
-                .iter()
-                .map(|line| figure.cell_text(rules, rows, line))
-                .chain(room_cells)
-                .collect()
+            let cells = lines.iter().map(|line| figure.cell_text(rules, rows, line));
+            cells.chain(room_cells).collect()
         };
         let all_rows = places.iter().map(|it| (false, it)).chain([(true, &total)]);
         let all_rows: Vec<_> = all_rows
@@ -355,10 +297,8 @@ fn split_tables(
     headings: &[String],
     rows: &[(bool, &String, Vec<String>)],
 ) -> Vec<Block> {
-    let width = headings
-        .len()
-        .div_ceil(headings.len().div_ceil(MAX_COLUMNS).max(1))
-        .max(1);
+    let table_count = headings.len().div_ceil(MAX_COLUMNS).max(1);
+    let width = headings.len().div_ceil(table_count).max(1);
     let tables = headings.chunks(width).enumerate().map(|(index, headings)| {
         let rows = rows.iter().map(|(is_total, name, numbers)| {
             let numbers = numbers.iter().skip(index * width).take(width);
@@ -374,23 +314,18 @@ fn rows_of(rules: &Rules, figures: &Figures) -> Vec<ResultRow> {
     let Some(sheet) = figures.worksheet.part(rules) else {
         return Vec::new();
     };
-    let groups = rules
-        .groups()
-        .iter()
-        .map(|it| (Some(&it.id), rules.form().columns()));
-    let rows = groups
-        .chain([(None, rules.form().room())])
-        .map(|(group, columns)| ResultRow {
+    let groups = rules.groups().iter();
+    let groups = groups.map(|it| (Some(&it.id), rules.form().columns()));
+    let rows = groups.chain([(None, rules.form().room())]);
+    let rows = rows.map(|(group, columns)| {
+        let numbers = columns.iter().map(|it| sheet.number(it.id, group));
+        let sde = group.and_then(|it| figures.sde.get(it));
+        ResultRow {
             group: group.cloned(),
-            numbers: columns
-                .iter()
-                .map(|it| sheet.number(it.id, group))
-                .collect(),
-            sde: group
-                .and_then(|it| figures.sde.get(it))
-                .cloned()
-                .unwrap_or_default(),
-        });
+            numbers: numbers.collect(),
+            sde: sde.cloned().unwrap_or_default(),
+        }
+    });
     rows.collect()
 }
 
