@@ -78,10 +78,7 @@ impl fmt::Display for EmbargoNotice {
         if let Some(leaf) = self.leaf {
             write!(f, "the node has this entry, as leaf {}; ", leaf.get())?;
         }
-        write!(
-            f,
-            "the release of the figures is planned for {}",
-            self.expected
-        )
+        let expected = &self.expected;
+        write!(f, "the release of the figures is planned for {expected}")
     }
 }

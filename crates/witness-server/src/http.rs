@@ -39,6 +39,7 @@ const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// The media type of a 409's body, by the specification.
 const SIZE_TYPE: &str = "text/x.tlog.size";
 const PLAIN_TYPE: &str = "text/plain; charset=utf-8";
+const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 struct Service<D> {
     keeper: Mutex<Keeper<D>>,
@@ -120,11 +121,9 @@ fn to_response(answer: Answer) -> Response {
         Answer::Cosigned(line) => text_response(StatusCode::OK, &line.to_string()),
         Answer::Malformed(error) => text_response(StatusCode::BAD_REQUEST, &error.to_string()),
         Answer::Stopped(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
-        Answer::Declined(Decline::Conflict { seen }) => media_response(
-            StatusCode::CONFLICT,
-            SIZE_TYPE,
-            format!("{seen}\n").into_bytes(),
-        ),
+        Answer::Declined(Decline::Conflict { seen }) => {
+            media_response(StatusCode::CONFLICT, SIZE_TYPE, format!("{seen}\n").into())
+        }
         Answer::Declined(decline) => {
             let status = StatusCode::from_u16(decline.status());
             let status = status.unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
@@ -182,11 +181,7 @@ async fn metrics<D: Disk>(State(service): State<Shared<D>>) -> Response {
             "tally_outside_witness_requests_total{{status=\"{status}\"}} {count}"
         );
     }
-    media_response(
-        StatusCode::OK,
-        "text/plain; version=0.0.4; charset=utf-8",
-        text.into_bytes(),
-    )
+    media_response(StatusCode::OK, METRICS_TYPE, text.into_bytes())
 }
 
 /// Too many bodies are being read. Each takes at most [`BODY_TIMEOUT`], and most take much less.

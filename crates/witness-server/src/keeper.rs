@@ -114,26 +114,20 @@ impl<D: Disk> Keeper<D> {
         let key = self.memory.key().verifier();
         let line = signed.line_of(key);
         let head = signed.checkpoint();
+        let last = self.memory.last_seen();
         line.is_some_and(|line| key.verify_cosignature(head, line).is_some())
-            && head.size
-                > self
-                    .memory
-                    .last_seen()
-                    .map_or(TreeSize::ZERO, |last| last.size)
+            && head.size > last.map_or(TreeSize::ZERO, |last| last.size)
     }
 }
 
 /// Adds the own line to the checkpoint, in place of a line of the same key. If there is no room, other
 /// lines are dropped, because the stored checkpoint must have the own line.
 fn with_own_line(signed: &SignedCheckpoint, own: &SignatureLine) -> SignedCheckpoint {
-    let head = signed.checkpoint().clone();
-    signed
-        .lines()
-        .iter()
+    let cosigned = SignedCheckpoint::new(signed.checkpoint().clone(), own.clone());
+    let lines = signed.lines().iter();
+    lines
         .filter(|line| !(line.name == own.name && line.id == own.id))
         .take(note::MAX_SIGNATURES.saturating_sub(1))
-        .fold(
-            SignedCheckpoint::new(head, own.clone()),
-            |cosigned, line| cosigned.with_line(line.clone()),
-        )
+        .cloned()
+        .fold(cosigned, SignedCheckpoint::with_line)
 }

@@ -94,9 +94,9 @@ impl Memory<Directory> {
             std::fs::TryLockError::Error(error) => MemoryError::Io(error),
         })?;
         if read_if_any(&disk, KEY)?.is_none() {
-            for (name, missing) in [(IDENTITY, KEY), (CHECKPOINT, KEY)] {
+            for name in [IDENTITY, CHECKPOINT] {
                 if read_if_any(&disk, name)?.is_some() {
-                    return Err(MemoryError::Lost { missing });
+                    return Err(MemoryError::Lost { missing: KEY });
                 }
             }
             let key = CosignerKey::from_seed(name.clone(), random.seed());
@@ -215,16 +215,11 @@ impl<D: Disk> Memory<D> {
 }
 
 fn size_and_root(newest: Option<&SignedCheckpoint>) -> LastSeen {
-    newest.map_or(
-        LastSeen {
-            size: TreeSize::ZERO,
-            root: EMPTY_ROOT,
-        },
-        |newest| LastSeen {
-            size: newest.checkpoint().size,
-            root: newest.checkpoint().root,
-        },
-    )
+    let head = newest.map(SignedCheckpoint::checkpoint);
+    LastSeen {
+        size: head.map_or(TreeSize::ZERO, |head| head.size),
+        root: head.map_or(EMPTY_ROOT, |head| head.root),
+    }
 }
 
 /// The time of this key's own line, if it has one that verifies.

@@ -109,10 +109,8 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
     match runtime.and_then(|runtime| runtime.block_on(run_witness(args))) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
-            log(
-                Priority::Error,
-                &format!("cannot {}", causes(&failure).join(": ")),
-            );
+            let why = causes(&failure).join(": ");
+            log(Priority::Error, &format!("cannot {why}"));
             ExitCode::FAILURE
         }
     }
@@ -177,14 +175,12 @@ enum Source {
 
 impl Source {
     fn from_args(args: &Args) -> Result<Source, StartFailure> {
-        match (&args.bundle, &args.ca) {
-            (Some(folder), _) => Ok(Source::Folder(folder.clone())),
-            (None, ca) => {
-                let file = ca.clone().unwrap_or_default();
-                let ca = std::fs::read(&file).map_err(|error| StartFailure::Read(file, error))?;
-                Ok(Source::Nodes(Connections::open(&args.node, &ca)?))
-            }
+        if let Some(folder) = &args.bundle {
+            return Ok(Source::Folder(folder.clone()));
         }
+        let file = args.ca.clone().unwrap_or_default();
+        let ca = std::fs::read(&file).map_err(|error| StartFailure::Read(file, error))?;
+        Ok(Source::Nodes(Connections::open(&args.node, &ca)?))
     }
 
     async fn open(&self, fingerprint: Fingerprint) -> Result<Election, StartFailure> {
@@ -249,13 +245,11 @@ async fn reload(source: Source, current: Arc<RwLock<Arc<Election>>>) {
                     *current = Arc::new(election);
                 }
             }
-            Err(failure) => log(
-                Priority::Warning,
-                &format!(
-                    "continues with the current manifest: cannot {}",
-                    causes(&failure).join(": ")
-                ),
-            ),
+            Err(failure) => {
+                let why = causes(&failure).join(": ");
+                let text = format!("continues with the current manifest: cannot {why}");
+                log(Priority::Warning, &text);
+            }
         }
     }
 }

@@ -173,11 +173,9 @@ impl Witness {
         let have = count_signers(&self.cosigners, signed, |key, line| {
             key.verify_cosignature(checkpoint, line).is_some()
         })?;
-        if have < self.quorum {
-            return Err(Decline::BelowQuorum {
-                have,
-                need: self.quorum,
-            });
+        let need = self.quorum;
+        if have < need {
+            return Err(Decline::BelowQuorum { have, need });
         }
         Ok(())
     }

@@ -3,6 +3,7 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use merkle::{Hash, TreeSize};
 use note::{UnixSeconds, b64, parse_decimal};
@@ -25,25 +26,15 @@ pub struct LastSigned {
 impl LastSigned {
     /// The line, its LF included.
     pub fn to_text(&self) -> String {
-        format!(
-            "{VERSION} {} {} {}\n",
-            self.size,
-            b64::encode_hash(&self.root),
-            self.time
-        )
+        let root = b64::encode_hash(&self.root);
+        format!("{VERSION} {} {root} {}\n", self.size, self.time)
     }
 
     /// Parses exactly what [`LastSigned::to_text`] writes.
     pub fn parse(text: &str) -> Result<Self, StateError> {
         let line = text.strip_suffix('\n').ok_or(StateError::Malformed)?;
-        let mut words = line.split(' ');
-        let (Some(version), Some(size), Some(root), Some(time), None) = (
-            words.next(),
-            words.next(),
-            words.next(),
-            words.next(),
-            words.next(),
-        ) else {
+        let words: Vec<&str> = line.split(' ').collect();
+        let [version, size, root, time] = words[..] else {
             return Err(StateError::Malformed);
         };
         if version != VERSION {

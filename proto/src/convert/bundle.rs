@@ -13,13 +13,10 @@ pub fn to_wire(bundle: &Bundle) -> v1::Bundle {
         leaf_index: bundled.leaf.map(LeafIndex::get),
         receipt: bundled.receipt.clone().unwrap_or_default().into(),
     };
+    let files = bundle.files.values();
     v1::Bundle {
         manifests: bundle.manifests.iter().map(version).collect(),
-        files: bundle
-            .files
-            .values()
-            .map(|file| file.clone().into())
-            .collect(),
+        files: files.map(|file| file.clone().into()).collect(),
     }
 }
 
@@ -37,16 +34,9 @@ pub fn from_wire(wire: v1::Bundle) -> Option<Bundle> {
             receipt,
         })
     };
+    let (manifests, files) = (wire.manifests.into_iter(), wire.files.into_iter());
     Some(Bundle {
-        manifests: wire
-            .manifests
-            .into_iter()
-            .map(version)
-            .collect::<Option<_>>()?,
-        files: wire
-            .files
-            .into_iter()
-            .map(|file| (sha256(&file), file.to_vec()))
-            .collect(),
+        manifests: manifests.map(version).collect::<Option<_>>()?,
+        files: files.map(|file| (sha256(&file), file.to_vec())).collect(),
     })
 }

@@ -71,11 +71,9 @@ impl Contradiction {
         larger: &SignedCheckpoint,
     ) -> Option<Self> {
         let (small, large) = (smaller.checkpoint(), larger.checkpoint());
-        let proof_check =
-            beginning
-                .proof
-                .verify(small.size, large.size, &beginning.root, &large.root);
-        if proof_check.is_err() || small.size == large.size || small.root == beginning.root {
+        let Beginning { root, proof } = &beginning;
+        let proof_check = proof.verify(small.size, large.size, root, &large.root);
+        if proof_check.is_err() || small.size == large.size || small.root == *root {
             return None;
         }
         Self::new(keys, smaller, larger, Some(beginning))

@@ -73,10 +73,8 @@ impl States {
             open.retain(|other, _| is_after(*other, *position));
         }
         let differing = || {
-            equal
-                .iter()
-                .filter(|(_, equal)| !**equal)
-                .map(|(position, _)| *position)
+            let unequal = equal.iter().filter(|(_, equal)| !**equal);
+            unequal.map(|(position, _)| *position)
         };
         let confirmed = differing().find(|position| {
             let since = open.get(position);
