@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use crate::night::Shown;
 use crate::official::Official;
-use crate::open::OpenPrecincts;
+use crate::open_precincts::OpenPrecincts;
 use crate::summary::Summary;
 
 /// The outcome of one contest, in words and as data.

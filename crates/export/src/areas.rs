@@ -35,7 +35,7 @@ impl Counts {
         percent_rounded_down(self.verified, self.units)
     }
 
-    fn count(&mut self, row: &UnitRow) {
+    fn add_unit(&mut self, row: &UnitRow) {
         self.units += 1;
         match row.report.published() {
             Published::Silent => {}
@@ -105,9 +105,9 @@ pub(crate) fn areas(publication: &Publication) -> Vec<Area<'_>> {
     for (unit, row) in publication.unit_rows() {
         let places = places_of(publication, unit);
         for area in areas.iter_mut().filter(|area| places.contains(&area.place)) {
-            area.counts.count(row);
+            area.counts.add_unit(row);
             if !publication.roster.is_test_line(unit) {
-                area.precincts.count(row);
+                area.precincts.add_unit(row);
             }
         }
     }

@@ -1,9 +1,9 @@
-//! The figures of a unit or an area, cell by cell, as the tables and the NIST file write them. `facts.rs`
+//! The figures of a unit or an area, cell by cell, as the tables and the NIST file write them. `expected.rs`
 //! takes the expected figures from the publication and does not use this module.
 
 use caucus::{Basis, ColumnId, GroupId, ResultRow, Rules};
 
-use crate::facts::sde_decimal;
+use crate::expected::sde_decimal;
 use crate::publication::Figures;
 
 /// A figure with its basis and its column.

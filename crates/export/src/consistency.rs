@@ -10,7 +10,7 @@ use caucus::{Basis, ColumnId, GroupId, Rules, Sde, Standing};
 
 use crate::Format;
 use crate::areas::{Area, area_rows, areas, places_of};
-use crate::facts::{Column, Fact, Key};
+use crate::expected::{Column, Field, Key};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId};
 use crate::publication::{Figures, Publication, Report};
@@ -47,7 +47,7 @@ pub(crate) fn check(publication: &Publication, format: Format) -> Result<(), Exp
         if is_silent != (row.standing == Standing::Silent) {
             let key = Key {
                 place: Level::Unit.with_id(row.unit.as_str()),
-                column: Column::Fact(Fact::Standing),
+                column: Column::Field(Field::Standing),
             };
             let what = "a unit is silent if and only if it has no current report";
             return Err(inconsistency(format, key, what));
@@ -145,7 +145,7 @@ fn check_area_sum(
     let has_own_groups =
         rules.has_contests() && listed_rows.is_sorted_by(|one, next| one.group < next.group);
     if !listed_rows.is_empty() && !has_all_groups && !has_own_groups {
-        let column = Column::Fact(Fact::Units);
+        let column = Column::Field(Field::Units);
         let what = format!("the {basis} rows are not those of the groups, ascending");
         return Err(inconsistency(format, Key { place, column }, &what));
     }

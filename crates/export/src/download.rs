@@ -1,7 +1,7 @@
 //! The files that nodes offer: the formats for programs, and the table for people.
 
 use crate::fault::ExportFault;
-use crate::press::{self, PressFault};
+use crate::press_csv::{self, PressFault};
 use crate::{Format, Publication, Supplement};
 
 /// A file of results.
@@ -77,7 +77,7 @@ impl Download {
     ) -> Result<Vec<u8>, DownloadFault> {
         Ok(match self {
             Self::Data(format) => crate::checked_with(format, publication, supplement)?,
-            Self::Press => press::checked(publication, supplement)?,
+            Self::Press => press_csv::write_checked(publication, supplement)?,
         })
     }
 }

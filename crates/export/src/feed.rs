@@ -199,7 +199,7 @@ impl<'a> Page<'a> {
             changes: row.changes.iter().map(change).collect(),
             now: row.now.and_then(|now| {
                 let unit = roster.unit(&now.unit)?;
-                Some(json::unit(rules, unit, now))
+                Some(json::unit_json(rules, unit, now))
             }),
         });
         PageJson {
@@ -210,7 +210,7 @@ impl<'a> Page<'a> {
             mode: self.publication.mode.as_str(),
             from: self.from.get(),
             next: self.next.get(),
-            log: json::log(self.log),
+            log: json::log_json(self.log),
             rows: rows.collect(),
         }
     }

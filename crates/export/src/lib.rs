@@ -7,19 +7,19 @@
 //! the place and the cell.
 //!
 //! ```text
-//! Publication ── write ──▶ bytes ── read ──▶ facts ──┐
-//!      └─────────── taken apart ──▶ facts ───────────┴─ each met once, none left over ──▶ the bytes
+//! Publication ── write ──▶ bytes ── read ──▶ values ─┐
+//!      └─────────── taken apart ──▶ values ──────────┴─ each found once, none left over ──▶ the bytes
 //! ```
 //!
-//! The formats are a tidy and a wide table (`tidy.rs`, `wide.rs`, read back by `table.rs`), the project's own
+//! The formats are a tidy and a wide table (`tidy_csv.rs`, `wide_csv.rs`, read back by `read_csv.rs`), the project's own
 //! JSON (`json/mod.rs`), and the common data format of election results, NIST SP 1500-100 version 2
 //! (`nist/mod.rs`). [`check_nist`] checks files in that format from any publisher. [`feed`] has the rows of
-//! the incremental feed, `press.rs` a table for people, and [`page`] the documents of the results page. Each
+//! the incremental feed, `press_csv.rs` a table for people, and [`page`] the documents of the results page. Each
 //! format is described at the top of its file. The same publication always gives the same bytes.
 //! [`canvass`] has the state of every unit's paper. [`Summary`] says who leads, and how official and complete that is.
 //! [`Announcement`] says who has won.
 //!
-//! The input is one [`Publication`], copied from the ledger's view (`ledger.rs`). This crate uses no clock,
+//! The input is one [`Publication`], copied from the ledger's view (`from_ledger.rs`). This crate uses no clock,
 //! no files and no sockets.
 
 mod announcement;
@@ -28,29 +28,29 @@ pub mod canvass;
 mod cells;
 mod consistency;
 mod day;
+mod decimal;
 mod download;
-mod facts;
+mod expected;
 mod fault;
 pub mod feed;
+mod from_ledger;
 mod json;
-mod ledger;
 mod map;
 mod names;
 mod night;
 mod nist;
-mod number;
 mod official;
-mod open;
+mod open_precincts;
 pub mod page;
 mod place;
-mod press;
+mod press_csv;
 mod progress;
 mod publication;
+mod read_csv;
 mod summary;
 mod supplement;
-mod table;
-mod tidy;
-mod wide;
+mod tidy_csv;
+mod wide_csv;
 
 pub use announcement::Announcement;
 pub use areas::{Counts, percent_rounded_down};
@@ -58,14 +58,14 @@ pub use caucus::with_commas;
 pub use day::{Day, Moment};
 pub use download::{Download, DownloadFault};
 pub use fault::{Difference, ExportFault};
+pub use from_ledger::{Edition, change_kinds, logged};
 pub use json::SCHEMA;
-pub use ledger::{Edition, change_kinds, logged};
 pub use names::{as_name, as_text};
 pub use night::{Night, NightUnit, Shown};
 pub use nist::{Problem, ProblemKind, check as check_nist};
 pub use official::Official;
-pub use open::OpenPrecincts;
-pub use press::PressFault;
+pub use open_precincts::OpenPrecincts;
+pub use press_csv::PressFault;
 pub use progress::Progress;
 pub use publication::{
     Certified, Figures, Head, Issuer, LogHead, Mark, Mode, NationalRow, Publication, Published,
@@ -77,7 +77,7 @@ pub use supplement::Supplement;
 use std::borrow::Cow;
 
 use caucus::words;
-use facts::ExpectedFacts;
+use expected::ExpectedValues;
 
 words! {
     /// A format of files.
@@ -130,7 +130,7 @@ fn checked_with(
         return Err(ExportFault::of_file(format, what));
     }
     consistency::check(publication, format)?;
-    let publication = contents(format, publication)?;
+    let publication = part_for_format(format, publication)?;
     let bytes = write(format, &publication, supplement)?;
     compare(format, &publication, Some(supplement), &bytes)?;
     Ok(bytes)
@@ -143,11 +143,11 @@ pub fn reimport(
     publication: &Publication,
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
-    compare(format, &*contents(format, publication)?, None, bytes)
+    compare(format, &*part_for_format(format, publication)?, None, bytes)
 }
 
 /// The part of a publication that files of a format have.
-fn contents(
+fn part_for_format(
     format: Format,
     publication: &Publication,
 ) -> Result<Cow<'_, Publication>, ExportFault> {
@@ -163,14 +163,14 @@ fn compare(
     supplement: Option<&Supplement>,
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
-    let expected = ExpectedFacts::new(publication, supplement, format);
+    let expected = ExpectedValues::new(publication, supplement, format);
     match format {
-        Format::CsvTidy | Format::CsvWide => table::read(format, &expected, bytes)?,
+        Format::CsvTidy | Format::CsvWide => read_csv::read(format, &expected, bytes)?,
         Format::Json => json::read(&expected, bytes)?,
         Format::Nist => {
             nist::read(&expected, bytes)?;
             if let Some(problem) = nist::check(bytes).into_iter().next() {
-                return Err(problem.fault());
+                return Err(problem.into_fault());
             }
         }
     }
@@ -191,8 +191,12 @@ fn write(
 ) -> Result<Vec<u8>, ExportFault> {
     let unreadable = |error: &dyn std::fmt::Display| ExportFault::unreadable(format, &error);
     match format {
-        Format::CsvTidy => tidy::write(publication, supplement).map_err(|error| unreadable(&error)),
-        Format::CsvWide => wide::write(publication, supplement).map_err(|error| unreadable(&error)),
+        Format::CsvTidy => {
+            tidy_csv::write(publication, supplement).map_err(|error| unreadable(&error))
+        }
+        Format::CsvWide => {
+            wide_csv::write(publication, supplement).map_err(|error| unreadable(&error))
+        }
         Format::Json => json::write(publication, supplement).map_err(|error| unreadable(&error)),
         Format::Nist => nist::write(publication, supplement).map_err(|error| unreadable(&error)),
     }

@@ -1,4 +1,4 @@
-//! The places that figures and facts are about, and their names in files.
+//! The places that values are about, and their names in files.
 
 use std::fmt;
 
@@ -28,7 +28,7 @@ words! {
     }
 }
 
-/// The place that a fact is about.
+/// The place that a value is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct PlaceId<'a> {
     pub(crate) level: Level,

@@ -30,7 +30,7 @@ impl Progress {
         self.confirmed + self.reported_once + self.under_review
     }
 
-    pub(crate) fn count(&mut self, standing: Standing, is_shown: bool, is_impossible: bool) {
+    pub(crate) fn add_unit(&mut self, standing: Standing, is_shown: bool, is_impossible: bool) {
         self.units += 1;
         match standing {
             Standing::Silent => self.not_reported += 1,

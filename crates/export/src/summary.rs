@@ -11,11 +11,11 @@ use ledger::{Fault, Release, Tables, UnitSummary, View};
 
 use crate::night::Shown;
 use crate::official::Official;
-use crate::open::current_sheet;
+use crate::open_precincts::current_sheet;
 use crate::progress::Progress;
 
 /// What a report adds to each group's total, and its sheet.
-type ValuedSheet = (BTreeMap<GroupId, Sde>, Worksheet);
+type SheetWithSdes = (BTreeMap<GroupId, Sde>, Worksheet);
 
 /// The summary of one contest, or of a whole election.
 #[derive(Debug, Clone, PartialEq)]
@@ -23,12 +23,12 @@ pub struct Summary {
     rules: Arc<Rules>,
     pub(crate) roster: Arc<Roster>,
     /// The precincts that are missing, not shown, under review or in doubt.
-    pub(crate) open: Vec<(UnitId, OpenReason)>,
+    pub(crate) open_units: Vec<(UnitId, OpenReason)>,
     /// `None` if nothing may be ranked: for several contests, and for the public under an embargo.
     results: Option<Results>,
     withdrawn: Vec<GroupId>,
     /// The precincts in the sums that are in doubt, with their worth.
-    doubted_units: Vec<(Unit, ValuedSheet)>,
+    doubted_units: Vec<(Unit, SheetWithSdes)>,
     official: Official,
     progress: Progress,
 }
@@ -69,18 +69,18 @@ impl Summary {
             Shown::Released if view.is_embargoed()? => None,
             Shown::Released => view.released_results(Basis::Reported)?.map(|it| it.results),
         };
-        let (mut progress, mut doubted_units, mut open) =
+        let (mut progress, mut doubted_units, mut open_units) =
             (Progress::default(), Vec::new(), Vec::new());
         for summary in contest_units.clone() {
             let is_shown = shown == Shown::Everything || summary.release == Release::Released;
             let is_impossible = is_shown && summary.is_impossible;
             let is_impossible = is_impossible && view.has_impossible_cells(summary.unit)?;
-            progress.count(summary.standing, is_shown, is_impossible);
+            progress.add_unit(summary.standing, is_shown, is_impossible);
             let may_be_doubted = is_impossible || is_shown && rules.has_base_of_room();
             let is_doubted =
                 may_be_doubted && results.is_some() && view.is_in_doubt(summary.unit)?;
             if is_doubted {
-                let sheet = valued_sheet(view, summary.unit, &roster, &rules)?;
+                let sheet = sheet_with_sdes(view, summary.unit, &roster, &rules)?;
                 doubted_units.extend(sheet.map(|it| (summary.unit.clone(), it)));
             }
             let reason = match summary.standing {
@@ -89,7 +89,7 @@ impl Summary {
                 Standing::Received | Standing::Verified if !is_doubted => continue,
                 Standing::Held | Standing::Received | Standing::Verified => OpenReason::UnderReview,
             };
-            open.push((summary.unit.id.clone(), reason));
+            open_units.push((summary.unit.id.clone(), reason));
         }
         let mut reported = contest_units.filter(|it| it.standing != Standing::Silent);
         let is_corrected = view.certification()?.map(|it| it.is_corrected);
@@ -99,7 +99,7 @@ impl Summary {
             withdrawn: view.withdrawn_groups()?,
             rules,
             roster,
-            open,
+            open_units,
             results,
             doubted_units,
             progress,
@@ -195,12 +195,12 @@ fn is_in_area(unit: &Unit, kind: &str, area: &str) -> bool {
 }
 
 /// The worth of a unit's current report.
-fn valued_sheet<T: Tables>(
+fn sheet_with_sdes<T: Tables>(
     view: &View<'_, T>,
     unit: &Unit,
     roster: &Roster,
     rules: &Rules,
-) -> Result<Option<ValuedSheet>, Fault> {
+) -> Result<Option<SheetWithSdes>, Fault> {
     let sheet = current_sheet(view, &unit.id, rules)?;
     // Only a satellite's worth depends on other units.
     let totals = match unit.kind {

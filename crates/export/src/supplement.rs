@@ -44,7 +44,7 @@ impl Supplement {
     }
 
     /// The ids that a contest's elected have in `rules`, if the outcome is certified.
-    pub(crate) fn final_winners(&self, rules: &Rules, contest_rules: &Rules) -> Vec<GroupId> {
+    pub(crate) fn certified_winners(&self, rules: &Rules, contest_rules: &Rules) -> Vec<GroupId> {
         let outcome = self.outcome(contest_rules).filter(|it| it.is_certified);
         let ids = outcome.iter().flat_map(|it| &it.elected);
         let ids = ids.filter_map(|id| GroupId::parse(id).ok());

@@ -12,8 +12,8 @@ use serde::{Deserialize, Serialize};
 use super::UnitRecords;
 use super::counts::{PaperCounts, pluralise};
 use crate::announcement::Announcement;
-use crate::number::SDE_DECIMALS;
-use crate::open::OpenPrecincts;
+use crate::decimal::SDE_DECIMALS;
+use crate::open_precincts::OpenPrecincts;
 use crate::summary::Summary;
 
 /// Begins the last sentence of an outlook without a bound.
@@ -66,7 +66,7 @@ pub struct CanvassContest {
 
 /// Why a unit is open, in the order in which a sentence names the causes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Cause {
+enum OpenCause {
     Missing,
     Unchecked,
     Unpublished,
@@ -269,25 +269,25 @@ fn verdict(prospect: &Prospect, units: &AreaUnits<'_>) -> String {
 }
 
 fn causes(outlook: &Outlook, units: &AreaUnits<'_>) -> Vec<String> {
-    let mut counts: BTreeMap<Cause, u64> = BTreeMap::new();
+    let mut counts: BTreeMap<OpenCause, u64> = BTreeMap::new();
     for question in &outlook.questions {
         let is_contradicted = units.open.reason(&question.unit) == Some(OpenReason::Contradicted);
         let unit = units.by_id.get(&question.unit).filter(|_| !is_contradicted);
-        let cause = unit.map_or(Cause::Contradiction, |unit| {
-            Cause::from_unit(unit, question.kind)
+        let cause = unit.map_or(OpenCause::Contradiction, |unit| {
+            OpenCause::from_unit(unit, question.kind)
         });
         *counts.entry(cause).or_default() += 1;
     }
     // Precincts without paper are unchecked too, so one word is enough for both.
-    if counts.contains_key(&Cause::Unchecked) {
-        let missing = counts.remove(&Cause::Missing).unwrap_or_default();
-        *counts.entry(Cause::Unchecked).or_default() += missing;
+    if counts.contains_key(&OpenCause::Unchecked) {
+        let missing = counts.remove(&OpenCause::Missing).unwrap_or_default();
+        *counts.entry(OpenCause::Unchecked).or_default() += missing;
     }
     let phrases = counts.into_iter().map(|(cause, count)| cause.phrase(count));
     phrases.map(str::to_owned).collect()
 }
 
-impl Cause {
+impl OpenCause {
     fn from_unit(unit: &UnitRecords, kind: OpenKind) -> Self {
         match kind {
             _ if !unit.is_shown && unit.unit_view.head.is_some() => Self::Unpublished,

@@ -39,7 +39,7 @@ mod read;
 mod write;
 
 pub(crate) use read::read;
-pub(crate) use write::{Log, Unit, log, unit, write};
+pub(crate) use write::{Log, Unit, log_json, unit_json, write};
 
 /// The name of the format.
 pub const SCHEMA: &str = "precinct-tally/results/v1";

@@ -1,4 +1,4 @@
-//! Reads the document back into single facts. Only its name determines what a member contains, as for any
+//! Reads the document back into single values. Only its name determines what a member contains, as for any
 //! outside reader. None of the writer's types is used, so that a wrong name in them is found.
 
 use std::fmt;
@@ -9,7 +9,7 @@ use serde_json::value::RawValue;
 
 use super::{COUNT_SCHEMA, SCHEMA};
 use crate::Format;
-use crate::facts::{Column, ExpectedFacts, Fact};
+use crate::expected::{Column, ExpectedValues, Field};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId, place_of};
 
@@ -45,20 +45,20 @@ impl<'a> Deserialize<'a> for Object<'a> {
     }
 }
 
-/// Reads the document back and compares every fact with the publication.
-pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
+/// Reads the document back and compares every value with the publication.
+pub(crate) fn read(expected: &ExpectedValues<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
     let document: Object<'_> = serde_json::from_slice(bytes).map_err(|error| unreadable(&error))?;
-    let checker = FactChecker(expected);
+    let checker = ValueChecker(expected);
     for (name, value) in &document.0 {
         match *name {
             "schema" if [SCHEMA, COUNT_SCHEMA].contains(&parse::<&str>(value)?) => {}
-            "contest" => checker.check_fact(PlaceId::WHOLE, Fact::Contest.as_str(), value)?,
+            "contest" => checker.check_member(PlaceId::WHOLE, Field::Contest.as_str(), value)?,
             "contest_name" => {
-                checker.check_fact(PlaceId::WHOLE, Fact::ContestName.as_str(), value)?;
+                checker.check_member(PlaceId::WHOLE, Field::ContestName.as_str(), value)?;
             }
             "log" => {
                 for (name, value) in parse::<Object<'_>>(value)?.0 {
-                    checker.check_fact(PlaceId::WHOLE, &format!("log_{name}"), value)?;
+                    checker.check_member(PlaceId::WHOLE, &format!("log_{name}"), value)?;
                 }
             }
             // It follows from the rows of `national`, which are compared.
@@ -88,7 +88,7 @@ pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), Exp
                     checker.check_row(place, basis, &row)?;
                 }
             }
-            name => checker.check_fact(PlaceId::WHOLE, name, value)?,
+            name => checker.check_member(PlaceId::WHOLE, name, value)?,
         }
     }
     Ok(())
@@ -126,9 +126,9 @@ impl<'a> Object<'a> {
     }
 }
 
-struct FactChecker<'e, 'a>(&'e ExpectedFacts<'a>);
+struct ValueChecker<'e, 'a>(&'e ExpectedValues<'a>);
 
-impl FactChecker<'_, '_> {
+impl ValueChecker<'_, '_> {
     /// Compares everything about a place, including its figures.
     fn check_place(&self, place: PlaceId<'_>, members: &Object<'_>) -> Result<(), ExportFault> {
         for (name, value) in &members.0 {
@@ -145,7 +145,7 @@ impl FactChecker<'_, '_> {
                         self.check_row(place, basis, &row)?;
                     }
                 }
-                name => self.check_fact(place, name, value)?,
+                name => self.check_member(place, name, value)?,
             }
         }
         Ok(())
@@ -153,14 +153,14 @@ impl FactChecker<'_, '_> {
 
     fn check_outcome(&self, members: &Object<'_>) -> Result<(), ExportFault> {
         for (name, value) in &members.0 {
-            let fact = match *name {
-                "text" => Fact::Outcome,
-                "elected_names" => Fact::Elected,
-                "passed" => Fact::Passed,
-                "is_final" => Fact::Final,
+            let field = match *name {
+                "text" => Field::Outcome,
+                "elected_names" => Field::Elected,
+                "passed" => Field::Passed,
+                "is_final" => Field::Final,
                 _ => continue,
             };
-            self.check_fact(PlaceId::WHOLE, fact.as_str(), value)?;
+            self.check_member(PlaceId::WHOLE, field.as_str(), value)?;
         }
         Ok(())
     }
@@ -200,40 +200,40 @@ impl FactChecker<'_, '_> {
         value: &RawValue,
     ) -> Result<(), ExportFault> {
         if name == "sde_exact" {
-            let column = Column::Exact(basis, group);
-            return self.0.check_fact(place, column, parse(value)?);
+            let column = Column::Fraction(basis, group);
+            return self.0.check_value(place, column, parse(value)?);
         }
         let column_id = ColumnId::parse(name).ok_or_else(|| unexpected(name))?;
         self.0
-            .check_fact(place, Column::Cell(basis, column_id, group), digits(value)?)
+            .check_value(place, Column::Cell(basis, column_id, group), digits(value)?)
     }
 
-    /// Compares a fact that has the name of its member. Null and an empty list contain no fact.
-    fn check_fact(
+    /// Compares a value that has the name of its member. Null and an empty list contain no value.
+    fn check_member(
         &self,
         place: PlaceId<'_>,
         name: &str,
         value: &RawValue,
     ) -> Result<(), ExportFault> {
         if place.level == Level::Group && (name, value.get()) == ("withdrawn", "true") {
-            let column = Column::Fact(Fact::Candidacy);
-            return self.0.check_fact(place, column, name);
+            let column = Column::Field(Field::Candidacy);
+            return self.0.check_value(place, column, name);
         }
-        let Some(fact) = Fact::parse(name) else {
+        let Some(field) = Field::parse(name) else {
             // Every other member is a number of the room.
             return self.check_figure(place, Basis::Reported, "", name, value);
         };
         let text = match value.get() {
             "null" | "[]" => return Ok(()),
             word @ ("true" | "false") => word,
-            _ if fact == Fact::Elected => &parse::<Vec<String>>(value)?.join("; "),
-            _ if fact.is_number() => digits(value)?,
-            _ if matches!(fact, Fact::Marks | Fact::Findings) => {
+            _ if field == Field::Elected => &parse::<Vec<String>>(value)?.join("; "),
+            _ if field.is_number() => digits(value)?,
+            _ if matches!(field, Field::Marks | Field::Findings) => {
                 &parse::<Vec<&str>>(value)?.join(" ")
             }
             _ => &parse::<String>(value)?,
         };
-        self.0.check_fact(place, Column::Fact(fact), text)
+        self.0.check_value(place, Column::Field(field), text)
     }
 }
 

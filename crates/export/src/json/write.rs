@@ -8,8 +8,8 @@ use serde::{Serialize, Serializer};
 
 use super::{COUNT_SCHEMA, SCHEMA};
 use crate::areas::{Area, Counts, area_rows, areas};
-use crate::facts::{sde_decimal, sde_fraction};
-use crate::number::Decimal;
+use crate::decimal::Decimal;
+use crate::expected::{sde_decimal, sde_fraction};
 use crate::publication::{Figures, Head, LogHead, Publication, UnitRow};
 use crate::supplement::Supplement;
 
@@ -37,7 +37,7 @@ struct SnapshotFile<'a> {
     outcome: Option<Outcome<'a>>,
     groups: Vec<Group<'a>>,
     areas: Vec<AreaRow<'a>>,
-    national: BTreeMap<&'static str, Vec<National<'a>>>,
+    national: BTreeMap<&'static str, Vec<NationalSeats<'a>>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     national_open: Option<u64>,
     units: Vec<Unit<'a>>,
@@ -98,7 +98,7 @@ struct GroupRow<'a> {
     #[serde(flatten)]
     numbers: Numbers,
     #[serde(flatten)]
-    worth: Option<Worth>,
+    worth: Option<Equivalents>,
     /// For a unit, the award that the rules give.
     #[serde(skip_serializing_if = "Option::is_none")]
     recomputed: Option<RecomputedRow>,
@@ -114,13 +114,13 @@ struct RecomputedRow {
     #[serde(flatten)]
     numbers: Numbers,
     #[serde(flatten)]
-    worth: Worth,
+    worth: Equivalents,
 }
 
 /// The worth of a group's delegates.
 #[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-struct Worth {
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Worth"))]
+struct Equivalents {
     /// State delegate equivalents, with four decimals.
     #[cfg_attr(test, schemars(with = "serde_json::Number"))]
     sde: Decimal,
@@ -143,7 +143,7 @@ impl Serialize for Numbers {
 }
 
 #[derive(Serialize)]
-struct National<'a> {
+struct NationalSeats<'a> {
     part: &'a str,
     group: &'a str,
     delegates: u64,
@@ -196,7 +196,7 @@ pub(crate) fn write(
     let groups = publication.rules.groups().iter();
     let areas = areas(publication);
     let national = publication.national.iter().map(|(basis, rows)| {
-        let rows = rows.iter().map(|row| National {
+        let rows = rows.iter().map(|row| NationalSeats {
             part: &row.part,
             group: row.group.as_str(),
             delegates: row.delegates.get(),
@@ -204,7 +204,7 @@ pub(crate) fn write(
         (basis.as_str(), rows.collect())
     });
     let units = publication.unit_rows();
-    let units = units.map(|(roster_unit, row)| unit(&publication.rules, roster_unit, row));
+    let units = units.map(|(roster_unit, row)| unit_json(&publication.rules, roster_unit, row));
     let document = SnapshotFile {
         schema: match publication.rules.form().column(ColumnId::ATTENDEES) {
             Some(_) => SCHEMA,
@@ -220,7 +220,7 @@ pub(crate) fn write(
         generated: publication.generated.to_string(),
         build: &publication.build,
         rules_hash: publication.rules_hash.to_hex(),
-        log: log(publication.log),
+        log: log_json(publication.log),
         result_status: publication.status().as_str(),
         certified_at: publication.certified.map(|it| it.at.to_string()),
         outcome: supplement.outcome(&publication.rules).map(|it| Outcome {
@@ -251,7 +251,7 @@ pub(crate) fn write(
 }
 
 /// The log from which something was read, in the document and the feed.
-pub(crate) fn log(head: LogHead) -> Log {
+pub(crate) fn log_json(head: LogHead) -> Log {
     Log {
         size: head.size.get(),
         root: head.root.to_hex(),
@@ -266,7 +266,7 @@ fn area_row<'a>(
     let counts = area.counts;
     let results = Basis::ALL.into_iter().filter_map(|basis| {
         let rows = area_rows(publication, basis, area.place)?;
-        let rows = rows.iter().map(|it| row(&publication.rules, it));
+        let rows = rows.iter().map(|it| sum_row(&publication.rules, it));
         Some((basis.as_str(), rows.collect()))
     });
     AreaRow {
@@ -287,7 +287,7 @@ fn area_row<'a>(
     }
 }
 
-fn row<'a>(rules: &Rules, row: &'a ResultRow) -> GroupRow<'a> {
+fn sum_row<'a>(rules: &Rules, row: &'a ResultRow) -> GroupRow<'a> {
     let columns = match &row.group {
         Some(_) => rules.form().columns(),
         None => rules.form().room(),
@@ -296,7 +296,7 @@ fn row<'a>(rules: &Rules, row: &'a ResultRow) -> GroupRow<'a> {
     GroupRow {
         group: row.group.as_ref().map(GroupId::as_str),
         numbers: Numbers(columns.zip(row.numbers.iter().copied()).collect()),
-        worth: rules.award().map(|_| Worth {
+        worth: rules.award().map(|_| Equivalents {
             sde: Decimal(row.sde.decimal(4)),
             sde_exact: row.sde.exact(),
         }),
@@ -305,7 +305,11 @@ fn row<'a>(rules: &Rules, row: &'a ResultRow) -> GroupRow<'a> {
 }
 
 /// A unit in the document and the feed.
-pub(crate) fn unit<'a>(rules: &'a Rules, unit: &'a caucus::Unit, row: &'a UnitRow) -> Unit<'a> {
+pub(crate) fn unit_json<'a>(
+    rules: &'a Rules,
+    unit: &'a caucus::Unit,
+    row: &'a UnitRow,
+) -> Unit<'a> {
     let figures = row.report.figures();
     Unit {
         unit: row.unit.as_str(),
@@ -342,7 +346,7 @@ fn unit_figures<'a>(rules: &'a Rules, figures: &Figures) -> UnitFigures<'a> {
 
 fn group_row<'a>(rules: &Rules, figures: &Figures, group: &'a GroupId) -> GroupRow<'a> {
     let worth = |sdes| {
-        rules.award().map(|_| Worth {
+        rules.award().map(|_| Equivalents {
             sde: Decimal(sde_decimal(sdes, group)),
             sde_exact: sde_fraction(sdes, group),
         })

@@ -11,7 +11,7 @@ use super::values::{PARTY_ID, STATE_ID, count_type, gp_id, identifier, text};
 use super::{CONTEST_DISTRICT, other_type};
 use crate::areas::{Area, area_rows};
 use crate::cells::{Cell, area_cells, unit_cells};
-use crate::number::Decimal;
+use crate::decimal::Decimal;
 use crate::place::{Level, PlaceId};
 use crate::publication::{Publication, UnitRow};
 use crate::supplement::Supplement;
@@ -86,7 +86,7 @@ impl<'a> Contest<'a> {
             return Vec::new();
         }
         let withdrawn = &self.publication.withdrawn;
-        let winners = supplement.final_winners(&self.publication.rules, self.rules);
+        let winners = supplement.certified_winners(&self.publication.rules, self.rules);
         let candidate = |group: &'a Group| OutputCandidate {
             id: format!("cand-{}", self.id_of(group)),
             ballot_name: text(&group.name),

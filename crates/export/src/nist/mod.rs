@@ -53,12 +53,12 @@
 
 mod check;
 mod contests;
-mod file;
+mod index;
+mod input;
 mod output;
 mod read;
 mod subset;
 mod values;
-mod walk;
 mod write;
 
 pub use check::{Problem, ProblemKind, check};

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 
 use serde::Serialize;
 
-use crate::number::Decimal;
+use crate::decimal::Decimal;
 
 #[derive(Serialize)]
 #[serde(

@@ -1,24 +1,24 @@
-//! Reads the document back into single facts, as a consumer finds them: by class, by reference and by
+//! Reads the document back into single values, as a consumer finds them: by class, by reference and by
 //! `OtherType`.
 
 use caucus::{Basis, ColumnId};
 
-use super::file::{Contest, Election, File, GpUnit, Selection, Status, identifier_value};
+use super::input::{Contest, Election, File, GpUnit, Selection, Status, identifier_value};
 use super::{BALLOTS, CONTEST_DISTRICT, EARLY, REGISTERED, REJECTED};
 use super::{
     ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REHEARSAL_PREFIX, SATELLITE, SEQ, column_of,
 };
 use crate::Format;
-use crate::facts::{Column, ExpectedFacts, Fact, join_words};
+use crate::expected::{Column, ExpectedValues, Field, join_words};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId, place_of};
 use crate::publication::Mark;
 
-/// Reads the document back and compares every fact with the publication.
-pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
+/// Reads the document back and compares every value with the publication.
+pub(crate) fn read(expected: &ExpectedValues<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
     let file: File<'_> = serde_json::from_slice(bytes)
         .map_err(|error| ExportFault::unreadable(Format::Nist, &error))?;
-    let checker = FactChecker(expected);
+    let checker = ValueChecker(expected);
     checker.check_header(&file)?;
     for gp_unit in &file.gp_unit {
         checker.check_gp_unit(gp_unit)?;
@@ -47,29 +47,29 @@ fn group_of(id: &str) -> Result<&str, ExportFault> {
     id.strip_prefix("cand-").ok_or_else(|| unexpected(id))
 }
 
-struct FactChecker<'e, 'a>(&'e ExpectedFacts<'a>);
+struct ValueChecker<'e, 'a>(&'e ExpectedValues<'a>);
 
-impl FactChecker<'_, '_> {
-    fn check(&self, place: PlaceId<'_>, fact: Fact, text: &str) -> Result<(), ExportFault> {
-        self.0.check_fact(place, Column::Fact(fact), text)
+impl ValueChecker<'_, '_> {
+    fn check(&self, place: PlaceId<'_>, field: Field, text: &str) -> Result<(), ExportFault> {
+        self.0.check_value(place, Column::Field(field), text)
     }
 
     fn check_optional(
         &self,
         place: PlaceId<'_>,
-        fact: Fact,
+        field: Field,
         value: Option<impl ToString>,
     ) -> Result<(), ExportFault> {
-        value.map_or(Ok(()), |value| self.check(place, fact, &value.to_string()))
+        value.map_or(Ok(()), |value| self.check(place, field, &value.to_string()))
     }
 
     fn check_header(&self, file: &File<'_>) -> Result<(), ExportFault> {
         let whole = PlaceId::WHOLE;
         let program = file.vendor_application_id.split_once(" rules-sha256=");
         let (build, rules) = program.ok_or_else(|| unexpected(&file.vendor_application_id))?;
-        self.check(whole, Fact::Build, build)?;
-        self.check(whole, Fact::RulesHash, rules)?;
-        self.check(whole, Fact::Generated, &file.generated_date)?;
+        self.check(whole, Field::Build, build)?;
+        self.check(whole, Field::RulesHash, rules)?;
+        self.check(whole, Field::Generated, &file.generated_date)?;
         let (mode, issuer) = match (file.issuer.strip_prefix(REHEARSAL_PREFIX), file.is_test) {
             (None, Some(false)) => ("live", file.issuer.as_str()),
             (Some(issuer), Some(true)) => ("rehearsal", issuer),
@@ -77,11 +77,11 @@ impl FactChecker<'_, '_> {
                 return Err(unexpected(&file.issuer));
             }
         };
-        self.check(whole, Fact::Mode, mode)?;
-        self.check(whole, Fact::Issuer, issuer)?;
+        self.check(whole, Field::Mode, mode)?;
+        self.check(whole, Field::Issuer, issuer)?;
         let identifier_value = |kind| identifier_value(&file.external_identifier, kind);
-        self.check_optional(whole, Fact::LogSize, identifier_value(LOG_SIZE))?;
-        self.check_optional(whole, Fact::LogRoot, identifier_value(LOG_ROOT))
+        self.check_optional(whole, Field::LogSize, identifier_value(LOG_SIZE))?;
+        self.check_optional(whole, Field::LogRoot, identifier_value(LOG_ROOT))
     }
 
     fn check_gp_unit(&self, gp_unit: &GpUnit) -> Result<(), ExportFault> {
@@ -89,25 +89,25 @@ impl FactChecker<'_, '_> {
             return self.check_district(Level::Contest.with_id(contest), gp_unit);
         }
         let place = parse_gp_id(&gp_unit.id)?;
-        self.check(place, Fact::Name, gp_unit.name.content())?;
+        self.check(place, Field::Name, gp_unit.name.content())?;
         let level = match (gp_unit.r#type.as_str(), gp_unit.other_type.as_str()) {
             ("congressional", "") => "district",
             ("other", SATELLITE) => "satellite",
             ("other", POOL) => "pool",
             (word, "") | (_, word) => word,
         };
-        self.check(place, Fact::Level, level)?;
+        self.check(place, Field::Level, level)?;
         for part in &gp_unit.composing_gp_unit_ids {
             // The state has no id that its parts could refer to.
             if place != PlaceId::STATE {
-                self.check(parse_gp_id(part)?, Fact::Within, place.id)?;
+                self.check(parse_gp_id(part)?, Field::Within, place.id)?;
             }
         }
         if place.level == Level::Unit {
             return self.check_unit(place, gp_unit);
         }
-        self.check_optional(place, Fact::Units, gp_unit.total_sub_units)?;
-        self.check_optional(place, Fact::Reported, gp_unit.sub_units_reported)
+        self.check_optional(place, Field::Units, gp_unit.total_sub_units)?;
+        self.check_optional(place, Field::Reported, gp_unit.sub_units_reported)
     }
 
     /// The district of a contest. The checker compares its numbers of units with its parts.
@@ -117,25 +117,25 @@ impl FactChecker<'_, '_> {
         }
         let name = gp_unit.name.content();
         self.0
-            .check_repeated(contest, Column::Fact(Fact::Name), name)?;
+            .check_repeated(contest, Column::Field(Field::Name), name)?;
         let units = gp_unit.composing_gp_unit_ids.iter();
         let units = units.map(|id| id.strip_prefix("gp-unit-").ok_or_else(|| unexpected(id)));
         let units = join_words(units.collect::<Result<Vec<_>, _>>()?);
-        self.check(contest, Fact::ContestUnits, &units)
+        self.check(contest, Field::ContestUnits, &units)
     }
 
     fn check_unit(&self, place: PlaceId<'_>, gp_unit: &GpUnit) -> Result<(), ExportFault> {
         let identifier_value = |kind| identifier_value(&gp_unit.external_identifier, kind);
-        self.check_optional(place, Fact::LeafHash, identifier_value(RECEIPT))?;
-        self.check_optional(place, Fact::Leaf, identifier_value(LEAF))?;
-        self.check_optional(place, Fact::Seq, identifier_value(SEQ))?;
+        self.check_optional(place, Field::LeafHash, identifier_value(RECEIPT))?;
+        self.check_optional(place, Field::Leaf, identifier_value(LEAF))?;
+        self.check_optional(place, Field::Seq, identifier_value(SEQ))?;
         let statuses = Statuses(&gp_unit.count_status);
-        self.check(place, Fact::Published, statuses.published())?;
-        self.check(place, Fact::Standing, statuses.standing())?;
+        self.check(place, Field::Published, statuses.published())?;
+        self.check(place, Field::Standing, statuses.standing())?;
         let marks = Mark::ALL.into_iter();
         let marks = join_words(marks.filter(|mark| statuses.status_of(mark.as_str()).is_some()));
         if !marks.is_empty() {
-            self.check(place, Fact::Marks, &marks)?;
+            self.check(place, Field::Marks, &marks)?;
         }
         if let Some(registered) = gp_unit.voters_registered {
             self.0
@@ -151,19 +151,19 @@ impl FactChecker<'_, '_> {
 
     fn check_election(&self, election: &Election<'_>) -> Result<(), ExportFault> {
         let whole = PlaceId::WHOLE;
-        self.check(whole, Fact::Title, election.name.content())?;
-        self.check(whole, Fact::Day, &election.start_date)?;
+        self.check(whole, Field::Title, election.name.content())?;
+        self.check(whole, Field::Day, &election.start_date)?;
         self.0
-            .check_repeated(whole, Column::Fact(Fact::Day), &election.end_date)?;
+            .check_repeated(whole, Column::Field(Field::Day), &election.end_date)?;
         let id = identifier_value(&election.external_identifier, ELECTION);
-        self.check_optional(whole, Fact::Election, id)?;
+        self.check_optional(whole, Field::Election, id)?;
         for candidate in &election.candidate {
             let group = Level::Group.with_id(group_of(&candidate.id)?);
-            self.check(group, Fact::Name, candidate.ballot_name.content())?;
+            self.check(group, Field::Name, candidate.ballot_name.content())?;
             let candidacy = candidate.pre_election_status.as_deref();
-            self.check_optional(group, Fact::Candidacy, candidacy)?;
+            self.check_optional(group, Field::Candidacy, candidacy)?;
             let outcome = candidate.post_election_status.as_deref();
-            self.check_optional(group, Fact::Winner, outcome)?;
+            self.check_optional(group, Field::Winner, outcome)?;
         }
         for ballots in &election.ballot_counts {
             let place = parse_gp_id(&ballots.gp_unit_id)?;
@@ -188,7 +188,7 @@ impl FactChecker<'_, '_> {
             }
         }
         for contest in &election.contest {
-            // The only contest of an election has no facts of its own.
+            // The only contest of an election has no values of its own.
             if election.contest.len() > 1 {
                 self.check_heading(contest)?;
             }
@@ -201,9 +201,9 @@ impl FactChecker<'_, '_> {
         let id = contest.id.strip_prefix("contest-");
         let place = Level::Contest.with_id(id.ok_or_else(|| unexpected(&contest.id))?);
         self.0
-            .check_repeated(place, Column::Fact(Fact::Name), &contest.name)?;
-        self.check_optional(place, Fact::Units, contest.total_sub_units)?;
-        self.check_optional(place, Fact::Reported, contest.sub_units_reported)?;
+            .check_repeated(place, Column::Field(Field::Name), &contest.name)?;
+        self.check_optional(place, Field::Units, contest.total_sub_units)?;
+        self.check_optional(place, Field::Reported, contest.sub_units_reported)?;
         let district = contest.election_district_id.as_str();
         if district != "gp-state" && district.strip_prefix(CONTEST_PREFIX) != Some(place.id) {
             return Err(unexpected(district));
@@ -229,7 +229,7 @@ impl FactChecker<'_, '_> {
         match (candidates, &selection.answer, local_id) {
             ([candidate], None, _) => group_of(candidate),
             ([], Some(answer), Some(group)) => {
-                self.check(Level::Group.with_id(group), Fact::Name, answer.content())?;
+                self.check(Level::Group.with_id(group), Field::Name, answer.content())?;
                 Ok(group)
             }
             _ => Err(unexpected(&selection.id)),
@@ -256,7 +256,8 @@ impl FactChecker<'_, '_> {
                 {
                     self.0.check_repeated(PlaceId::STATE, column, count)?;
                 } else {
-                    self.0.check_fact(parse_gp_id(gp_unit_id)?, column, count)?;
+                    self.0
+                        .check_value(parse_gp_id(gp_unit_id)?, column, count)?;
                 }
             }
         }

@@ -35,7 +35,8 @@ pub(crate) fn write(
         Mode::Rehearsal => (REHEARSAL_PREFIX, Some("rehearsal")),
     };
     let units = publication.unit_rows();
-    let units = units.map(|(roster_unit, row)| unit(&publication.rules, roster_unit, row));
+    let units =
+        units.map(|(roster_unit, row)| roster_gp_unit(&publication.rules, roster_unit, row));
     let (log, rules_hash) = (publication.log, publication.rules_hash.to_hex());
     let report = OutputReport {
         format: "precinct-level",
@@ -48,14 +49,14 @@ pub(crate) fn write(
         vendor_application_id: format!("{} rules-sha256={rules_hash}", publication.build),
         is_test: publication.mode == Mode::Rehearsal,
         test_type,
-        notes: notes(publication) + &outcomes(&publication.rules, supplement),
+        notes: notes(publication) + &outcome_lines(&publication.rules, supplement),
         external_identifier: vec![
             other_identifier(LOG_SIZE, log.size.to_string()),
             other_identifier(LOG_ROOT, log.root.to_hex()),
         ],
         gp_unit: areas
             .iter()
-            .map(|area| area_unit(publication, &areas, area, supplement.fips(area.place)))
+            .map(|area| area_gp_unit(publication, &areas, area, supplement.fips(area.place)))
             .chain(contests.iter().filter_map(Contest::district))
             .chain(units)
             .map(|unit| OutputGpUnit {
@@ -115,7 +116,7 @@ fn notes(publication: &Publication) -> String {
 }
 
 /// The standard has no field for whether a question has passed, or for a seat that is not filled.
-fn outcomes(rules: &Rules, supplement: &Supplement) -> String {
+fn outcome_lines(rules: &Rules, supplement: &Supplement) -> String {
     let lines = rules.parts().filter_map(|contest_rules| {
         let text = supplement.outcome(contest_rules)?.text();
         Some(format!("\n{}: {text}", contest_name(contest_rules)))
@@ -135,7 +136,7 @@ fn other_identifier<'a>(
     }
 }
 
-fn area_unit<'a>(
+fn area_gp_unit<'a>(
     publication: &'a Publication,
     areas: &[Area<'a>],
     area: &Area<'a>,
@@ -181,7 +182,7 @@ fn area_unit<'a>(
     }
 }
 
-fn unit<'a>(rules: &Rules, unit: &'a Unit, row: &'a UnitRow) -> OutputGpUnit<'a> {
+fn roster_gp_unit<'a>(rules: &Rules, unit: &'a Unit, row: &'a UnitRow) -> OutputGpUnit<'a> {
     let (r#type, other_type) = match &unit.kind {
         Kind::Precinct { .. } => ("precinct", None),
         Kind::Satellite { .. } => ("other", Some(SATELLITE)),
@@ -266,13 +267,13 @@ fn election<'a>(
             .iter()
             .flat_map(|it| it.candidates(supplement))
             .collect(),
-        ballot_counts: ballots(publication, areas),
+        ballot_counts: ballot_counts(publication, areas),
         contest: contests.iter().map(|it| it.to_output(areas)).collect(),
     }
 }
 
 /// The numbers of the room for the released units, and their sums for areas.
-fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBallotCounts> {
+fn ballot_counts(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBallotCounts> {
     let numbers = |name| room_numbers(publication, areas, name);
     let mut totals: BTreeMap<String, (Option<u64>, Option<u64>)> = BTreeMap::new();
     for (place, cast) in numbers(BALLOTS) {

@@ -5,8 +5,8 @@ use ledger::{Fault, Tables, UnitSummary, View};
 use serde::Serialize;
 
 use super::colours::Colours;
+use super::data_sets::to_fixed_point;
 use super::headline::Headline;
-use super::sets::scaled;
 use crate::{Announcement, Shown, Summary, precincts};
 
 /// The contests of an election.
@@ -115,7 +115,7 @@ impl ListedContest {
         let candidates = ranking.lines().iter().map(|line| Candidate {
             id: line.group.to_string(),
             name: line.name.clone(),
-            votes: scaled(&line.total, 0),
+            votes: to_fixed_point(&line.total, 0),
             withdrawn: line.withdrawn,
             colour: (colours.of(&rules.whole_group(&line.group))).filter(|_| is_shown),
         });

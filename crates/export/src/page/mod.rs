@@ -18,12 +18,12 @@
 mod colours;
 mod contests;
 mod corrections;
+mod data_sets;
 mod disputes;
 mod edits;
 mod headline;
 mod outcome;
 mod precinct;
-mod sets;
 mod story;
 mod totals;
 

@@ -3,7 +3,7 @@
 use caucus::{Ranking, ResultRow, Rules};
 use serde::Serialize;
 
-use super::sets::scaled;
+use super::data_sets::to_fixed_point;
 
 /// How a contest is won, and who has its seats.
 #[derive(Debug, Clone, Serialize)]
@@ -40,7 +40,7 @@ struct Threshold {
 /// How the answer in favour of a question stands in one county.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageSupport"))]
-pub(super) struct Support {
+pub(super) struct CountySupport {
     /// Whether it would reach the threshold if only this county voted.
     reaches: bool,
     /// Its share of the county's base in percent. It is never rounded across the threshold.
@@ -49,12 +49,12 @@ pub(super) struct Support {
     points: u64,
 }
 
-impl Support {
+impl CountySupport {
     /// `None` unless the contest is a question with a threshold, and the county has votes.
     pub(super) fn new(rules: &Rules, rows: &[ResultRow]) -> Option<Self> {
         let ranking = Ranking::of(rules, rows, &[])?;
         let (answer, threshold) = (ranking.in_favour()?, ranking.threshold()?);
-        let distance = scaled(&answer.total, 0).abs_diff(threshold.votes);
+        let distance = to_fixed_point(&answer.total, 0).abs_diff(threshold.votes);
         Some(Self {
             reaches: ranking.winners().passed?,
             share: ranking.share_of_base(answer)?,

@@ -9,9 +9,9 @@ use serde::Serialize;
 
 use super::{Story, is_published};
 use crate::canvass::overrule_reason;
+use crate::decimal::SDE_DECIMALS;
 use crate::names::area_name;
-use crate::number::SDE_DECIMALS;
-use crate::open::current_sheet;
+use crate::open_precincts::current_sheet;
 
 /// The largest number of notes of one unit. If it has more, the newest are listed; the log has all.
 const MAX_NOTES: usize = 256;
@@ -163,7 +163,7 @@ impl Precincts {
                 id: unit.id.to_string(),
                 name: unit.name.clone(),
                 area: unit.kind.area().to_owned(),
-                state: state(summary.standing, summary.release),
+                state: state_word(summary.standing, summary.release),
                 impossible: summary.is_impossible && is_published,
                 lead: sheet.and_then(|sheet| Lead::new(&rules, &sheet)),
             });
@@ -231,7 +231,7 @@ impl Precinct {
             area: unit.kind.area().to_owned(),
             area_name: area_name(&worth.roster, &worth.rules, unit).to_owned(),
             contests: contests.map(|it| it.name.clone()).collect(),
-            state: state(unit_view.standing, unit_view.release),
+            state: state_word(unit_view.standing, unit_view.release),
             withheld_because: reason.map(|reason| reason.to_string()),
             leaf_hash: unit_view.head.map(|head| head.hash.to_hex()),
             sheet,
@@ -242,7 +242,7 @@ impl Precinct {
     }
 }
 
-const fn state(standing: Standing, release: Release) -> &'static str {
+const fn state_word(standing: Standing, release: Release) -> &'static str {
     match (standing, release) {
         (Standing::Silent, _) | (_, Release::Released) => standing.as_str(),
         (_, Release::Withheld) => "unpublished",

@@ -11,13 +11,13 @@ use serde::Serialize;
 
 use super::colours::Colours;
 use super::contests::{self, ListedContest};
+use super::data_sets::{self, DataSet, GroupOrder};
 use super::headline::Headline;
 use super::is_published;
-use super::outcome::Support;
-use super::sets::{self, DataSet, Order};
+use super::outcome::CountySupport;
 use crate::canvass::PaperCounts;
 use crate::map::Map;
-use crate::open::current_sheet;
+use crate::open_precincts::current_sheet;
 use crate::{Announcement, Progress, Shown, Summary, precincts};
 
 /// The first screen of the results page. For a whole election with contests it has `contests` instead of `groups`,
@@ -53,7 +53,7 @@ pub struct Totals {
     /// True while the figures are under embargo; absent otherwise.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     embargoed: bool,
-    certified: Option<Certified>,
+    certified: Option<Certification>,
     /// The leaf of the latest certification, if it has ended because one of its keys was revoked as stolen.
     #[serde(skip_serializing_if = "Option::is_none")]
     revoked_certification: Option<u64>,
@@ -100,7 +100,7 @@ pub struct Counties {
 
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageCertified"))]
-struct Certified {
+struct Certification {
     /// The index of the leaf that certifies.
     leaf: u64,
     /// When the publishers signed, in Unix seconds.
@@ -141,7 +141,7 @@ struct Area {
     /// For each group, its value in each set. Empty if nothing is published.
     values: Vec<Vec<u64>>,
     /// For each set, the order of the groups. Empty if nothing is published.
-    rankings: Vec<Order>,
+    rankings: Vec<GroupOrder>,
     #[serde(flatten)]
     headline: Headline,
     /// For a county of a whole election with contests: the ids of those that its precincts have.
@@ -152,7 +152,7 @@ struct Area {
     outline: Option<&'static str>,
     /// For a county, in a question with a threshold.
     #[serde(skip_serializing_if = "Option::is_none")]
-    support: Option<Support>,
+    support: Option<CountySupport>,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -211,7 +211,7 @@ impl Totals {
             paper: None,
             first_results: rules.first_results().map(ToString::to_string),
             embargoed: view.is_embargoed()?,
-            certified: view.certification()?.map(|it| Certified {
+            certified: view.certification()?.map(|it| Certification {
                 leaf: it.by.get(),
                 time: it.signed.get(),
                 corrected: it.is_corrected,
@@ -222,13 +222,13 @@ impl Totals {
             question: rules.is_question(),
             split: rules.is_split(),
             sets: DataSet::all(&rules),
-            columns: columns(&rules),
+            columns: column_names(&rules),
             groups: groups(view, &summary, colours)?,
-            room: room(view, &rules, results, &units)?,
+            room: room_totals(view, &rules, results, &units)?,
             national: seats.map(Delegates::get).fold(0, u64::saturating_add),
             national_rule: rules.delegation().map(Delegation::in_words),
             whole,
-            withheld: holds(view, &units)?,
+            withheld: active_holds(view, &units)?,
         }))
     }
 
@@ -292,7 +292,7 @@ impl Counties {
             let ranked_rows = rows.zip(summary.of_county(&it.id));
             Some(Area {
                 outline: map.as_ref().and_then(|map| map.outline(&it.id)),
-                support: rows.and_then(|rows| Support::new(&rules, rows)),
+                support: rows.and_then(|rows| CountySupport::new(&rules, rows)),
                 ..area("precinct", it.id.as_str(), &it.name, ranked_rows)?
             })
         });
@@ -325,19 +325,21 @@ impl Area {
         for unit in units {
             let (standing, is_impossible) = (unit.standing, unit.is_impossible);
             area.progress
-                .count(standing, is_published(unit), is_impossible);
+                .add_unit(standing, is_published(unit), is_impossible);
         }
         if let Some((rows, ranking)) = ranked_rows.filter(|_| area.progress.included() > 0) {
             let group_rows = rows.iter().filter(|row| row.group.is_some());
-            area.values = group_rows.map(|row| sets::values(rules, row)).collect();
-            area.rankings = Order::all(rules, &ranking, rows);
+            area.values = group_rows
+                .map(|row| data_sets::values(rules, row))
+                .collect();
+            area.rankings = GroupOrder::all(rules, &ranking, rows);
             area.headline = Headline::new(rules, &ranking);
         }
         area
     }
 }
 
-fn columns(rules: &Rules) -> BTreeMap<String, String> {
+fn column_names(rules: &Rules) -> BTreeMap<String, String> {
     let form = rules.form();
     let all = form.room().iter().chain(form.each()).chain(form.columns());
     let custom_columns = all.filter(|_| form.column(ColumnId::ATTENDEES).is_none());
@@ -368,7 +370,7 @@ fn groups<T: Tables>(
     Ok(groups.collect())
 }
 
-fn room<T: Tables>(
+fn room_totals<T: Tables>(
     view: &View<'_, T>,
     rules: &Rules,
     results: Option<&Results>,
@@ -400,7 +402,7 @@ fn room<T: Tables>(
 
 /// The holds that decide about a unit, in the order of the log. They count only `contest_units`. A contest also lists the
 /// holds of other precincts, because its page can show cached documents about them.
-fn holds<T: Tables>(
+fn active_holds<T: Tables>(
     view: &View<'_, T>,
     contest_units: &[UnitSummary<'_>],
 ) -> Result<Vec<Hold>, Fault> {

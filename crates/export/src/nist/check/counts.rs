@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::ColumnId;
 
-use super::number::{NumberKind, TenThousandths, read};
+use super::number::{NumberKind, TenThousandths, parse_count};
 use super::tree::{Tree, total_status};
 use super::{Problem, ProblemKind};
-use crate::nist::file::{Contest, DeviceClass, Election, Selection};
+use crate::nist::input::{Contest, DeviceClass, Election, Selection};
 use crate::nist::{ATTENDEES, other_type};
 
 /// What is counted: the `Type` and `OtherType` of a cell.
@@ -79,10 +79,10 @@ pub(super) fn check_ballots(tree: &Tree<'_>, election: &Election<'_>, problems: 
         let breakdown = Breakdown::new(ballots.round, ballots.device_class.as_ref());
         let key = (ballots.gp_unit_id.as_str(), count_type, breakdown);
         if let Some(count) = ballots.ballots_rejected {
-            add(&mut rejected, "BallotsRejected", key, count.get(), problems);
+            add_cell(&mut rejected, "BallotsRejected", key, count.get(), problems);
         }
         if let Some(count) = ballots.ballots_cast {
-            add(&mut cells, "BallotCounts", key, count.get(), problems);
+            add_cell(&mut cells, "BallotCounts", key, count.get(), problems);
         }
     }
     check_sums(tree, "BallotCounts", None, &cells, problems);
@@ -134,12 +134,12 @@ fn cells_of<'a>(selection: &'a Selection<'_>, problems: &mut Vec<Problem>) -> Ce
         let count_type = (cell.r#type.as_str(), cell.other_type.as_str());
         let breakdown = Breakdown::new(cell.round, cell.device_class.as_ref());
         let key = (cell.gp_unit_id.as_str(), count_type, breakdown);
-        add(&mut cells, &selection.id, key, cell.count.get(), problems);
+        add_cell(&mut cells, &selection.id, key, cell.count.get(), problems);
     }
     cells
 }
 
-fn add<'a>(
+fn add_cell<'a>(
     cells: &mut Cells<'a>,
     owner: &str,
     key: (&'a str, CountType<'a>, Breakdown<'a>),
@@ -151,7 +151,7 @@ fn add<'a>(
         let what = format!("{} `{digits}`", type_name(count_type));
         problems.push(Problem::new(kind, format!("{owner} at {unit}"), what));
     };
-    match read(digits, number_kind(count_type)) {
+    match parse_count(digits, number_kind(count_type)) {
         Ok(count) => {
             if cells.0.insert(key, count).is_some() {
                 report(ProblemKind::DoubleCell);
@@ -250,7 +250,7 @@ fn check_complete(
         .iter()
         .map(|(_, count_type)| *count_type)
         .collect();
-    let district_units = tree.leaves(district).unwrap_or_default();
+    let district_units = tree.leaf_units(district).unwrap_or_default();
     for unit in tree.units().filter(|unit| tree.is_leaf(unit)) {
         let is_in_district = district_units.contains(unit.id.as_str());
         for count_type in &count_types {

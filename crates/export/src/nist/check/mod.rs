@@ -27,8 +27,8 @@ use std::fmt;
 
 use caucus::words;
 
-use super::file::File;
-use super::walk::{OtherMismatch, Walk, target_classes, walk};
+use super::index::{DocumentIndex, OtherMismatch, index_document, target_classes};
+use super::input::File;
 use crate::Format;
 use crate::day::{Day, Moment};
 use crate::fault::{Difference, ExportFault};
@@ -105,7 +105,7 @@ impl Problem {
     }
 
     /// The error because of which a file of this crate is not offered.
-    pub(crate) fn fault(self) -> ExportFault {
+    pub(crate) fn into_fault(self) -> ExportFault {
         ExportFault {
             format: Format::Nist,
             place: self.place,
@@ -119,13 +119,13 @@ impl Problem {
 pub fn check(bytes: &[u8]) -> Vec<Problem> {
     let unreadable =
         |error: serde_json::Error| vec![Problem::new(ProblemKind::Unreadable, "the file", error)];
-    let walk = match walk(bytes) {
-        Ok(walk) => walk,
+    let index = match index_document(bytes) {
+        Ok(index) => index,
         Err(error) => return unreadable(error),
     };
     let mut problems = Vec::new();
-    check_references(&walk, &mut problems);
-    drop(walk);
+    check_references(&index, &mut problems);
+    drop(index);
     match serde_json::from_slice::<File<'_>>(bytes) {
         Ok(file) => check_contents(&file, &mut problems),
         // Repeated names also cause this error, but they are already in the list.
@@ -156,9 +156,9 @@ fn is_ncname(id: &str) -> bool {
         && id.bytes().all(is_allowed)
 }
 
-fn check_references(walk: &Walk<'_>, problems: &mut Vec<Problem>) {
+fn check_references(index: &DocumentIndex<'_>, problems: &mut Vec<Problem>) {
     let mut classes: BTreeMap<&str, &str> = BTreeMap::new();
-    for (id, class) in &walk.ids {
+    for (id, class) in &index.ids {
         if !is_ncname(id) {
             let what = format!("`{id}` does not begin with a letter or has a forbidden character");
             problems.push(Problem::new(ProblemKind::BadId, class, what));
@@ -168,7 +168,7 @@ fn check_references(walk: &Walk<'_>, problems: &mut Vec<Problem>) {
             problems.push(Problem::new(ProblemKind::DoubleId, id, what));
         }
     }
-    for reference in &walk.references {
+    for reference in &index.references {
         let place = format!("{}.{}", reference.class, reference.field);
         let allowed_classes = target_classes(&reference.field).unwrap_or_default();
         match classes.get(reference.target.as_ref()) {
@@ -183,7 +183,7 @@ fn check_references(walk: &Walk<'_>, problems: &mut Vec<Problem>) {
             }
         }
     }
-    for (place, mismatch) in &walk.other_mismatches {
+    for (place, mismatch) in &index.other_mismatches {
         let (kind, what) = match mismatch {
             OtherMismatch::Missing => (
                 ProblemKind::OtherMissing,
@@ -196,7 +196,7 @@ fn check_references(walk: &Walk<'_>, problems: &mut Vec<Problem>) {
         };
         problems.push(Problem::new(kind, place, what));
     }
-    for name in &walk.repeated_names {
+    for name in &index.repeated_names {
         let what = "is repeated in one object";
         problems.push(Problem::new(ProblemKind::DoubleName, name, what));
     }

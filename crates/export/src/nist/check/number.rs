@@ -15,7 +15,7 @@ pub(super) enum NumberKind {
 }
 
 /// Reads the digits of a count. Returns the kind of problem if they are not valid.
-pub(super) fn read(digits: &str, kind: NumberKind) -> Result<TenThousandths, ProblemKind> {
+pub(super) fn parse_count(digits: &str, kind: NumberKind) -> Result<TenThousandths, ProblemKind> {
     let unsigned = digits.strip_prefix('-').unwrap_or(digits);
     let (whole, decimals) = unsigned.split_once('.').unwrap_or((unsigned, ""));
     let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
@@ -54,10 +54,10 @@ mod tests {
             ("12", 120_000),
             ("2107.0000", 21_070_000),
         ] {
-            assert_eq!(read(digits, NumberKind::Decimal), Ok(value));
+            assert_eq!(parse_count(digits, NumberKind::Decimal), Ok(value));
         }
         assert_eq!(
-            read("18446744073709551615", NumberKind::Whole),
+            parse_count("18446744073709551615", NumberKind::Whole),
             Ok(184_467_440_737_095_516_150_000)
         );
         for (digits, kind) in [
@@ -69,10 +69,14 @@ mod tests {
             ("true", ProblemKind::BadNumber),
             ("", ProblemKind::BadNumber),
         ] {
-            assert_eq!(read(digits, NumberKind::Whole), Err(kind), "{digits}");
+            assert_eq!(
+                parse_count(digits, NumberKind::Whole),
+                Err(kind),
+                "{digits}"
+            );
         }
         assert_eq!(
-            read("0.41335", NumberKind::Decimal),
+            parse_count("0.41335", NumberKind::Decimal),
             Err(ProblemKind::BadNumber)
         );
     }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Problem, ProblemKind};
-use crate::nist::file::{File, GpUnit};
+use crate::nist::input::{File, GpUnit};
 
 /// All reporting units by id.
 pub(super) struct Tree<'a> {
@@ -60,7 +60,7 @@ impl<'a> Tree<'a> {
     }
 
     /// The units without parts that belong to a unit. Returns an error if a unit occurs twice.
-    pub(super) fn leaves(&self, id: &str) -> Result<BTreeSet<&'a str>, String> {
+    pub(super) fn leaf_units(&self, id: &str) -> Result<BTreeSet<&'a str>, String> {
         let mut leaves = BTreeSet::new();
         let mut visited = BTreeSet::new();
         let mut pending = vec![id];
@@ -79,13 +79,15 @@ impl<'a> Tree<'a> {
 
     pub(super) fn check(&self, file: &File<'_>, problems: &mut Vec<Problem>) {
         for unit in self.units() {
-            match self.leaves(&unit.id) {
+            match self.leaf_units(&unit.id) {
                 Ok(leaves) => self.check_unit(unit, &leaves, problems),
                 Err(what) => problems.push(Problem::new(ProblemKind::BadTree, &unit.id, what)),
             }
         }
         for election in &file.election {
-            let scope = self.leaves(&election.election_scope_id).unwrap_or_default();
+            let scope = self
+                .leaf_units(&election.election_scope_id)
+                .unwrap_or_default();
             for unit in self.units() {
                 if self.is_leaf(unit) && !scope.contains(unit.id.as_str()) {
                     let what = "is not part of the election's scope";
@@ -95,7 +97,7 @@ impl<'a> Tree<'a> {
             let mut contest_units = BTreeSet::new();
             for contest in &election.contest {
                 let leaves = self
-                    .leaves(&contest.election_district_id)
+                    .leaf_units(&contest.election_district_id)
                     .unwrap_or_default();
                 let stated = (contest.sub_units_reported, contest.total_sub_units);
                 self.check_totals(&contest.id, stated, &leaves, problems);

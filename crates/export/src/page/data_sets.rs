@@ -3,7 +3,7 @@
 use caucus::{ColumnId, Ranking, ResultRow, Rules, Sde};
 use serde::Serialize;
 
-use crate::number::SDE_DECIMALS;
+use crate::decimal::SDE_DECIMALS;
 
 /// One number for each group. The first set of an election ranks the groups.
 #[derive(Debug, Clone, Serialize)]
@@ -43,7 +43,7 @@ impl DataSet {
 /// The order of an area's groups in one data set.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageRanking"))]
-pub(super) struct Order {
+pub(super) struct GroupOrder {
     /// Positions in `groups`: the best first, write-ins and abstentions last.
     #[serde(rename = "order")]
     positions: Vec<usize>,
@@ -53,7 +53,7 @@ pub(super) struct Order {
     margin: u64,
 }
 
-impl Order {
+impl GroupOrder {
     /// One for each of [`DataSet::all`]. `result` is the ranking of the first.
     pub(super) fn all(rules: &Rules, result: &Ranking, rows: &[ResultRow]) -> Vec<Self> {
         let sets = DataSet::all(rules).into_iter().enumerate();
@@ -67,7 +67,7 @@ impl Order {
             Some(Self {
                 positions: ranking.lines().iter().map(|line| line.place).collect(),
                 leaders: leaders.len(),
-                margin: scaled(&margin, set.decimals),
+                margin: to_fixed_point(&margin, set.decimals),
             })
         });
         orders.collect()
@@ -75,7 +75,7 @@ impl Order {
 }
 
 /// A value as a whole number, of which `decimals` digits are decimals.
-pub(super) fn scaled(value: &Sde, decimals: u8) -> u64 {
+pub(super) fn to_fixed_point(value: &Sde, decimals: u8) -> u64 {
     let scaled = value.decimal(decimals).replace('.', "");
     scaled.parse().unwrap_or(u64::MAX)
 }
@@ -84,7 +84,7 @@ pub(super) fn scaled(value: &Sde, decimals: u8) -> u64 {
 pub(super) fn values(rules: &Rules, row: &ResultRow) -> Vec<u64> {
     if let Some(award) = rules.award() {
         return vec![
-            scaled(&row.sde, SDE_DECIMALS),
+            to_fixed_point(&row.sde, SDE_DECIMALS),
             row.of(rules, &award.reads().last),
             row.of(rules, &award.reads().first),
         ];

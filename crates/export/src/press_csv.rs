@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use caucus::{Basis, Column, ColumnId, Group, GroupId, Rules, Standing, Unit};
 
 use crate::areas::{area_rows, percent_rounded_down};
-use crate::facts::sde_decimal;
+use crate::expected::sde_decimal;
 use crate::names::{area_name, as_name, as_text};
 use crate::place::{PlaceId, area_of};
 use crate::publication::{Mode, Publication, Report, UnitRow};
@@ -66,7 +66,7 @@ struct FigureColumn<'a> {
 type UnitWithRow<'a> = (&'a Unit, &'a UnitRow);
 
 /// Writes the file, reads it back, and compares its figures with the sheets.
-pub(crate) fn checked(
+pub(crate) fn write_checked(
     publication: &Publication,
     supplement: &Supplement,
 ) -> Result<Vec<u8>, PressFault> {
@@ -93,10 +93,10 @@ fn write(publication: &Publication, supplement: &Supplement) -> Result<Vec<u8>, 
         let name = area_name(&publication.roster, &publication.rules, unit);
         areas.entry((name, place)).or_default().push((unit, row));
     }
-    let edition_cells: Vec<String> = edition_cells(publication).collect();
+    let repeated_cells: Vec<String> = repeated_cells(publication).collect();
     let mut write_row = |cells: Vec<String>, place: PlaceId<'_>, units: &[UnitWithRow<'_>]| {
         let extra = extra_cells(publication, supplement, place, units);
-        table.write_record(cells.iter().chain(&edition_cells).chain(&extra))
+        table.write_record(cells.iter().chain(&repeated_cells).chain(&extra))
     };
     let total_row = area_row(publication, &columns, ("", PlaceId::STATE), &units);
     write_row(total_row, PlaceId::STATE, &units)?;
@@ -287,7 +287,7 @@ fn is_impossible(unit: &Unit, row: &UnitRow) -> bool {
 }
 
 /// The cells that every row repeats, so that a row that was copied still says what it is.
-fn edition_cells(publication: &Publication) -> impl Iterator<Item = String> {
+fn repeated_cells(publication: &Publication) -> impl Iterator<Item = String> {
     let status = match publication.mode {
         Mode::Rehearsal => "Rehearsal: do not publish".to_owned(),
         Mode::Live => publication.official().to_string(),

@@ -4,7 +4,7 @@
 use caucus::{Basis, ColumnId};
 
 use crate::Format;
-use crate::facts::{Column, ExpectedFacts, Fact};
+use crate::expected::{Column, ExpectedValues, Field};
 use crate::fault::{Difference, ExportFault};
 use crate::names::as_text;
 use crate::place::{Level, PlaceId, place_of};
@@ -12,10 +12,10 @@ use crate::place::{Level, PlaceId, place_of};
 /// The content of a column.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Heading<'a> {
-    /// A fact about the whole, in every row.
-    Whole(Fact),
-    /// A fact about the row's place.
-    Fact(Fact),
+    /// A value about the whole, in every row.
+    Whole(Field),
+    /// A value about the row's place.
+    Field(Field),
     /// A figure of the row's place.
     Figure(Basis, ColumnId, &'a str),
     /// Identifies the place or the figure of a row.
@@ -24,7 +24,7 @@ enum Heading<'a> {
 
 pub(crate) fn read(
     format: Format,
-    expected: &ExpectedFacts<'_>,
+    expected: &ExpectedValues<'_>,
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
     let unreadable = |error: csv::Error| ExportFault::unreadable(format, &error);
@@ -48,62 +48,64 @@ pub(crate) fn read(
             unit => Level::Unit.with_id(unit),
         };
         for (heading, text) in headings.iter().zip(&record) {
-            heading.check_fact(expected, place, text, !unit.is_empty())?;
+            heading.check_value(expected, place, text, !unit.is_empty())?;
         }
         let column = match (basis, group, column_id) {
             ("", "", "") if figure.is_empty() => continue,
-            ("recomputed", "", "undecided") => Column::Fact(Fact::Undecided),
+            ("recomputed", "", "undecided") => Column::Field(Field::Undecided),
             _ => Column::Cell(
                 Basis::parse(basis).ok_or_else(|| unexpected(basis))?,
                 ColumnId::parse(column_id).ok_or_else(|| unexpected(column_id))?,
                 group,
             ),
         };
-        expected.check_fact(place, column, figure)?;
+        expected.check_value(place, column, figure)?;
     }
     Ok(())
 }
 
 impl Heading<'_> {
     /// Compares a cell of this column with the expected one. A wide table has one row for each unit. A tidy
-    /// table repeats the facts about a place in each of its rows.
-    fn check_fact(
+    /// table repeats the values about a place in each of its rows.
+    fn check_value(
         self,
-        expected: &ExpectedFacts<'_>,
+        expected: &ExpectedValues<'_>,
         place: PlaceId<'_>,
         text: &str,
         is_wide: bool,
     ) -> Result<(), ExportFault> {
         let (place, column) = match self {
             Self::Key => return Ok(()),
-            Self::Fact(_) | Self::Figure(..) | Self::Whole(Fact::CertifiedAt)
+            Self::Field(_) | Self::Figure(..) | Self::Whole(Field::CertifiedAt)
                 if text.is_empty() =>
             {
                 return Ok(());
             }
-            Self::Fact(fact) if Fact::OUTCOME_FACTS.contains(&fact) => {
-                (PlaceId::WHOLE, Column::Fact(fact))
+            Self::Field(field) if Field::OUTCOME_FIELDS.contains(&field) => {
+                (PlaceId::WHOLE, Column::Field(field))
             }
-            Self::Whole(fact) => (PlaceId::WHOLE, Column::Fact(fact)),
-            Self::Fact(Fact::Level) if place.level == Level::National => return Ok(()),
-            Self::Fact(fact) => (place, Column::Fact(fact)),
+            Self::Whole(field) => (PlaceId::WHOLE, Column::Field(field)),
+            Self::Field(Field::Level) if place.level == Level::National => return Ok(()),
+            Self::Field(field) => (place, Column::Field(field)),
             Self::Figure(basis, column_id, group) => (place, Column::Cell(basis, column_id, group)),
         };
-        let check_fact = |text| {
+        let check_value = |text| {
             if is_wide && place != PlaceId::WHOLE {
-                return expected.check_fact(place, column, text);
+                return expected.check_value(place, column, text);
             }
             expected.check_repeated(place, column, text).map(drop)
         };
         // A name that begins like a formula is written with an apostrophe.
         match text.strip_prefix('\'') {
             Some(name)
-                if matches!(self, Self::Fact(Fact::Name | Fact::Outcome | Fact::Elected))
-                    && as_text(name) == text =>
+                if matches!(
+                    self,
+                    Self::Field(Field::Name | Field::Outcome | Field::Elected)
+                ) && as_text(name) == text =>
             {
-                check_fact(name).or_else(|_| check_fact(text))
+                check_value(name).or_else(|_| check_value(text))
             }
-            Some(_) | None => check_fact(text),
+            Some(_) | None => check_value(text),
         }
     }
 }
@@ -115,9 +117,9 @@ fn heading(text: &str) -> Option<Heading<'_>> {
     ) {
         return Some(Heading::Key);
     }
-    match Fact::parse(text) {
-        Some(fact) if fact.is_in_every_row() => Some(Heading::Whole(fact)),
-        Some(fact) => Some(Heading::Fact(fact)),
+    match Field::parse(text) {
+        Some(field) if field.is_in_every_row() => Some(Heading::Whole(field)),
+        Some(field) => Some(Heading::Field(field)),
         None => {
             // A figure of the room has no group.
             let (group, figure) = text.split_once(' ').unwrap_or(("", text));

@@ -26,7 +26,7 @@ struct OpenPrecinct {
 impl OpenPrecincts {
     /// Reads them from the view of the summary's contest.
     pub fn read<T: Tables>(view: &View<'_, T>, summary: &Summary) -> Result<Self, Fault> {
-        let open_units = summary.open.iter();
+        let open_units = summary.open_units.iter();
         let open_units =
             open_units.filter_map(|(id, reason)| Some((summary.roster.unit(id)?.clone(), *reason)));
         let mut open = BTreeMap::new();
@@ -80,7 +80,7 @@ impl OpenPrecincts {
     ) -> Result<Vec<Prospect>, Fault> {
         let other_units = other_units.filter(|it| self.reason(&it.unit.id).is_none());
         let units = other_units.chain(self.states());
-        caucus::prospects(summary.rules(), &summary.roster, units).map_err(too_large)
+        caucus::prospects(summary.rules(), &summary.roster, units).map_err(overflow_fault)
     }
 
     pub(crate) fn counts(&self) -> BTreeMap<OpenReason, u64> {
@@ -110,7 +110,7 @@ impl OpenPrecincts {
         };
         let contest = (summary.rules(), &*summary.roster);
         let can_change = |states: &[UnitState<'_>]| {
-            caucus::can_change(contest, (ranking, results), states).map_err(too_large)
+            caucus::can_change(contest, (ranking, results), states).map_err(overflow_fault)
         };
         let mut states: Vec<UnitState<'_>> = self.states().collect();
         let is_changeable = can_change(&states)?;
@@ -134,7 +134,7 @@ impl OpenPrecincts {
     }
 }
 
-const fn too_large(_: TotalsError) -> Fault {
+const fn overflow_fault(_: TotalsError) -> Fault {
     Fault::Corrupt {
         table: Table::CountyTotal,
         what: "the sums are beyond 64 bits",

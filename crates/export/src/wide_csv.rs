@@ -16,7 +16,7 @@
 use caucus::{Column, Rules, Unit};
 
 use crate::cells::unit_cells;
-use crate::facts::{Fact, certified_at, join_words};
+use crate::expected::{Field, certified_at, join_words};
 use crate::names::as_text;
 use crate::place::area_of;
 use crate::publication::{Figures, Publication, UnitRow};
@@ -51,7 +51,7 @@ pub(crate) fn write(
         .into_iter()
         .chain(headings.iter().map(String::as_str));
     let header = header.chain(["result_status", "certified_at", "test_line", "fips_code"]);
-    table.write_record(header.chain(Fact::OUTCOME_FACTS.map(Fact::as_str)))?;
+    table.write_record(header.chain(Field::OUTCOME_FIELDS.map(Field::as_str)))?;
     let outcome = supplement.outcome_cells(rules).map(|it| as_text(&it));
     let status = [publication.status().to_string(), certified_at(publication)];
     for (unit, row) in publication.unit_rows() {
@@ -59,7 +59,7 @@ pub(crate) fn write(
             Some(figures) => figure_cells(rules, figures),
             None => vec![String::new(); headings.len()],
         };
-        let cells = unit_facts(publication, unit, row)
+        let cells = unit_description_cells(publication, unit, row)
             .into_iter()
             .chain(figures);
         let test_line = publication.roster.is_test_line(unit).then_some("true");
@@ -102,7 +102,7 @@ fn figure_cells(rules: &Rules, figures: &Figures) -> Vec<String> {
         .collect()
 }
 
-fn unit_facts(publication: &Publication, unit: &Unit, row: &UnitRow) -> [String; 14] {
+fn unit_description_cells(publication: &Publication, unit: &Unit, row: &UnitRow) -> [String; 14] {
     let head = row.report.head();
     [
         publication.election.to_string(),

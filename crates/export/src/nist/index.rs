@@ -11,7 +11,7 @@ use serde::de::{DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 
 /// The result of one pass.
 #[derive(Default)]
-pub(super) struct Walk<'a> {
+pub(super) struct DocumentIndex<'a> {
     /// Ids with their classes, in the order of the document.
     pub(super) ids: Vec<(Cow<'a, str>, Cow<'a, str>)>,
     /// References, in the order of the document.
@@ -80,13 +80,13 @@ pub(super) fn target_classes(field: &str) -> Option<&'static [&'static str]> {
     })
 }
 
-/// Walks a document.
-pub(super) fn walk(bytes: &[u8]) -> Result<Walk<'_>, serde_json::Error> {
-    let mut walk = Walk::default();
+/// Indexes a document.
+pub(super) fn index_document(bytes: &[u8]) -> Result<DocumentIndex<'_>, serde_json::Error> {
+    let mut index = DocumentIndex::default();
     let mut document = serde_json::Deserializer::from_slice(bytes);
-    ValueVisitor(&mut walk).deserialize(&mut document)?;
+    ValueVisitor(&mut index).deserialize(&mut document)?;
     document.end()?;
-    Ok(walk)
+    Ok(index)
 }
 
 /// The content of a value that the object around it needs.
@@ -96,7 +96,7 @@ enum ChildContent<'a> {
     Texts(Vec<Cow<'a, str>>),
 }
 
-struct ValueVisitor<'w, 'a>(&'w mut Walk<'a>);
+struct ValueVisitor<'w, 'a>(&'w mut DocumentIndex<'a>);
 
 impl<'a> DeserializeSeed<'a> for ValueVisitor<'_, 'a> {
     type Value = ChildContent<'a>;
@@ -169,7 +169,7 @@ impl<'a> Visitor<'a> for ValueVisitor<'_, 'a> {
     }
 }
 
-impl<'a> Walk<'a> {
+impl<'a> DocumentIndex<'a> {
     fn add_object(&mut self, fields: Vec<(Cow<'a, str>, ChildContent<'a>)>) {
         let text = |name: &str| {
             fields.iter().find_map(|(field, value)| match value {

@@ -1,7 +1,7 @@
-//! Splits a publication into single facts, against which a file is checked.
+//! Splits a publication into single values, against which a file is checked.
 //!
-//! The writers do not use this module. The format's own reader parses the file, and each fact in the file
-//! must *meet* the expected one. Every expected fact is met exactly once, with the same text. Texts are
+//! The writers do not use this module. The format's own reader parses the file, and each value in the file
+//! must equal the expected one. Every expected value is found exactly once, with the same text. Texts are
 //! compared, not numbers: `0.24` is not `0.2400`.
 
 use std::cell::Cell;
@@ -18,8 +18,8 @@ use crate::publication::{Figures, Publication, UnitRow};
 use crate::supplement::Supplement;
 
 words! {
-    /// A fact that is not a group's figure.
-    pub(crate) Fact {
+    /// A value that is not a group's figure.
+    pub(crate) Field {
         /// The election.
         Election "election",
         /// The title of the election.
@@ -113,13 +113,13 @@ words! {
     }
 }
 
-impl Fact {
-    /// The facts about the outcome, in the order of [`Supplement::outcome_cells`].
-    pub(crate) const OUTCOME_FACTS: [Self; 4] =
+impl Field {
+    /// The values about the outcome, in the order of [`Supplement::outcome_cells`].
+    pub(crate) const OUTCOME_FIELDS: [Self; 4] =
         [Self::Outcome, Self::Elected, Self::Passed, Self::Final];
 
     fn is_of_supplement(self) -> bool {
-        Self::OUTCOME_FACTS.contains(&self) || matches!(self, Self::Fips | Self::Winner)
+        Self::OUTCOME_FIELDS.contains(&self) || matches!(self, Self::Fips | Self::Winner)
     }
 
     /// Whether tables repeat it in every row.
@@ -153,10 +153,10 @@ impl Fact {
     }
 }
 
-/// Identifies a fact among those of one place.
+/// Identifies a value among those of one place.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 pub(crate) enum Column<'a> {
-    Fact(Fact),
+    Field(Field),
     /// A group's figure. If the group is empty, a figure of the room.
     #[display("{_2} {_1} {_0}")]
     Cell(Basis, ColumnId, &'a str),
@@ -165,31 +165,31 @@ pub(crate) enum Column<'a> {
     Total(&'a str),
     /// A group's equivalents as a fraction.
     #[display("{_1} sde {_0} as a fraction")]
-    Exact(Basis, &'a str),
+    Fraction(Basis, &'a str),
 }
 
-/// Identifies a fact.
+/// Identifies a value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Key<'a> {
     pub(crate) place: PlaceId<'a>,
     pub(crate) column: Column<'a>,
 }
 
-/// Every fact that a file of one format must contain.
-pub(crate) struct ExpectedFacts<'a> {
+/// Every value that a file of one format must contain.
+pub(crate) struct ExpectedValues<'a> {
     format: Format,
-    /// Without a supplement, its facts in a file are not compared.
+    /// Without a supplement, its values in a file are not compared.
     supplement: Option<&'a Supplement>,
-    facts: BTreeMap<Key<'a>, ExpectedFact>,
+    values: BTreeMap<Key<'a>, ExpectedValue>,
 }
 
-struct ExpectedFact {
+struct ExpectedValue {
     text: String,
     is_matched: Cell<bool>,
 }
 
-impl<'a> ExpectedFacts<'a> {
-    /// Splits a publication into the facts of a format.
+impl<'a> ExpectedValues<'a> {
+    /// Splits a publication into the values of a format.
     pub(crate) fn new(
         publication: &'a Publication,
         supplement: Option<&'a Supplement>,
@@ -198,7 +198,7 @@ impl<'a> ExpectedFacts<'a> {
         let mut expected = Self {
             format,
             supplement,
-            facts: BTreeMap::new(),
+            values: BTreeMap::new(),
         };
         expected.add_header(publication);
         expected.add_outcomes(&publication.rules);
@@ -226,39 +226,39 @@ impl<'a> ExpectedFacts<'a> {
     }
 
     fn add(&mut self, place: PlaceId<'a>, column: Column<'a>, text: impl fmt::Display) {
-        if has_fact(self.format, place, column) {
-            let expected = ExpectedFact {
+        if format_has_value(self.format, place, column) {
+            let expected = ExpectedValue {
                 text: text.to_string(),
                 is_matched: Cell::new(false),
             };
-            self.facts.insert(Key { place, column }, expected);
+            self.values.insert(Key { place, column }, expected);
         }
     }
 
-    fn put(&mut self, place: PlaceId<'a>, fact: Fact, text: impl fmt::Display) {
-        self.add(place, Column::Fact(fact), text);
+    fn add_field(&mut self, place: PlaceId<'a>, field: Field, text: impl fmt::Display) {
+        self.add(place, Column::Field(field), text);
     }
 
     fn add_header(&mut self, publication: &'a Publication) {
         let whole = PlaceId::WHOLE;
-        self.put(whole, Fact::Election, publication.election.as_str());
-        self.put(whole, Fact::Title, publication.title.as_str());
-        self.put(whole, Fact::Mode, publication.mode.as_str());
-        self.put(whole, Fact::Day, publication.day);
-        self.put(whole, Fact::Generated, publication.generated);
-        self.put(whole, Fact::LogSize, publication.log.size);
-        self.put(whole, Fact::LogRoot, publication.log.root.to_hex());
-        self.put(whole, Fact::Build, publication.build.as_str());
-        self.put(whole, Fact::RulesHash, publication.rules_hash.to_hex());
-        self.put(whole, Fact::Issuer, publication.issuer.name.as_str());
-        self.put(whole, Fact::ResultStatus, publication.status().as_str());
+        self.add_field(whole, Field::Election, publication.election.as_str());
+        self.add_field(whole, Field::Title, publication.title.as_str());
+        self.add_field(whole, Field::Mode, publication.mode.as_str());
+        self.add_field(whole, Field::Day, publication.day);
+        self.add_field(whole, Field::Generated, publication.generated);
+        self.add_field(whole, Field::LogSize, publication.log.size);
+        self.add_field(whole, Field::LogRoot, publication.log.root.to_hex());
+        self.add_field(whole, Field::Build, publication.build.as_str());
+        self.add_field(whole, Field::RulesHash, publication.rules_hash.to_hex());
+        self.add_field(whole, Field::Issuer, publication.issuer.name.as_str());
+        self.add_field(whole, Field::ResultStatus, publication.status().as_str());
         if let Some(certified) = publication.certified {
-            self.put(whole, Fact::CertifiedAt, certified.at);
+            self.add_field(whole, Field::CertifiedAt, certified.at);
         }
         let rules = &publication.rules;
         if let Some(contest) = rules.contest() {
-            self.put(whole, Fact::Contest, contest.id.as_str());
-            self.put(whole, Fact::ContestName, contest.name.as_str());
+            self.add_field(whole, Field::Contest, contest.id.as_str());
+            self.add_field(whole, Field::ContestName, contest.name.as_str());
         }
         if rules.has_contests() {
             for contest_rules in rules.parts() {
@@ -267,12 +267,12 @@ impl<'a> ExpectedFacts<'a> {
         } else {
             for group in rules.groups() {
                 let place = Level::Group.with_id(group.id.as_str());
-                self.put(place, Fact::Name, group.name.as_str());
+                self.add_field(place, Field::Name, group.name.as_str());
             }
         }
         for group in &publication.withdrawn {
             let group = Level::Group.with_id(group.as_str());
-            self.put(group, Fact::Candidacy, "withdrawn");
+            self.add_field(group, Field::Candidacy, "withdrawn");
         }
     }
 
@@ -281,26 +281,26 @@ impl<'a> ExpectedFacts<'a> {
             return;
         };
         let cells = supplement.outcome_cells(rules);
-        for (fact, text) in Fact::OUTCOME_FACTS.into_iter().zip(cells) {
+        for (field, text) in Field::OUTCOME_FIELDS.into_iter().zip(cells) {
             if !text.is_empty() {
-                self.put(PlaceId::WHOLE, fact, text);
+                self.add_field(PlaceId::WHOLE, field, text);
             }
         }
         let winners = rules
             .parts()
-            .flat_map(|contest_rules| supplement.final_winners(rules, contest_rules));
+            .flat_map(|contest_rules| supplement.certified_winners(rules, contest_rules));
         for group in winners.filter_map(|id| rules.group(&id)) {
             let place = Level::Group.with_id(group.id.as_str());
-            self.put(place, Fact::Winner, "winner");
+            self.add_field(place, Field::Winner, "winner");
         }
     }
 
     fn add_location(&mut self, place: PlaceId<'a>, county: PlaceId<'_>, is_test_line: bool) {
         if let Some(code) = self.supplement.and_then(|it| it.fips(county)) {
-            self.put(place, Fact::Fips, code);
+            self.add_field(place, Field::Fips, code);
         }
         if is_test_line {
-            self.put(place, Fact::TestLine, "true");
+            self.add_field(place, Field::TestLine, "true");
         }
     }
 
@@ -312,18 +312,18 @@ impl<'a> ExpectedFacts<'a> {
         let place = Level::Contest.with_id(contest.id.as_str());
         let units: Vec<&UnitRow> = publication.units_of(contest_rules).collect();
         let reported = units.iter().filter(|row| row.report.figures().is_some());
-        self.put(place, Fact::Name, contest.name.as_str());
-        self.put(place, Fact::Units, units.len());
-        self.put(place, Fact::Reported, reported.count());
+        self.add_field(place, Field::Name, contest.name.as_str());
+        self.add_field(place, Field::Units, units.len());
+        self.add_field(place, Field::Reported, reported.count());
         if units.len() < publication.units.len() {
             let ids = join_words(units.iter().map(|row| &row.unit));
-            self.put(place, Fact::ContestUnits, ids);
+            self.add_field(place, Field::ContestUnits, ids);
         }
         for group in contest_rules.groups() {
             let id = contest_rules.whole_group(&group.id);
             if let Some(whole_group) = publication.rules.group(&id) {
                 let place = Level::Group.with_id(whole_group.id.as_str());
-                self.put(place, Fact::Name, group.name.as_str());
+                self.add_field(place, Field::Name, group.name.as_str());
             }
         }
     }
@@ -334,21 +334,21 @@ impl<'a> ExpectedFacts<'a> {
             Kind::Precinct { county, .. } => ("precinct", county.as_str()),
             Kind::Satellite { pool } => ("satellite", pool.as_str()),
         };
-        self.put(place, Fact::Name, unit.name.as_str());
-        self.put(place, Fact::Level, level);
-        self.put(place, Fact::Within, within);
-        self.put(place, Fact::Published, row.report.published().as_str());
-        self.put(place, Fact::Standing, row.standing.as_str());
+        self.add_field(place, Field::Name, unit.name.as_str());
+        self.add_field(place, Field::Level, level);
+        self.add_field(place, Field::Within, within);
+        self.add_field(place, Field::Published, row.report.published().as_str());
+        self.add_field(place, Field::Standing, row.standing.as_str());
         if !row.marks.is_empty() {
-            self.put(place, Fact::Marks, join_words(&row.marks));
+            self.add_field(place, Field::Marks, join_words(&row.marks));
         }
         if !row.findings.is_empty() {
-            self.put(place, Fact::Findings, join_words(&row.findings));
+            self.add_field(place, Field::Findings, join_words(&row.findings));
         }
         if let Some(head) = row.report.head() {
-            self.put(place, Fact::Seq, head.seq);
-            self.put(place, Fact::Leaf, head.leaf);
-            self.put(place, Fact::LeafHash, head.hash.to_hex());
+            self.add_field(place, Field::Seq, head.seq);
+            self.add_field(place, Field::Leaf, head.leaf);
+            self.add_field(place, Field::LeafHash, head.hash.to_hex());
         }
     }
 
@@ -372,7 +372,7 @@ impl<'a> ExpectedFacts<'a> {
             }
             return;
         }
-        self.put(place, Fact::Undecided, recomputed.undecided);
+        self.add_field(place, Field::Undecided, recomputed.undecided);
         for group in rules.groups() {
             let (id, name) = (&group.id, group.id.as_str());
             for column in rules.form().result().columns() {
@@ -382,7 +382,7 @@ impl<'a> ExpectedFacts<'a> {
             for (basis, sdes) in [(Basis::Reported, sde), (Basis::Recomputed, recomputed_sde)] {
                 let column = Column::Cell(basis, ColumnId::SDE, name);
                 self.add(place, column, sde_decimal(sdes, id));
-                self.add(place, Column::Exact(basis, name), sde_fraction(sdes, id));
+                self.add(place, Column::Fraction(basis, name), sde_fraction(sdes, id));
             }
         }
     }
@@ -390,24 +390,24 @@ impl<'a> ExpectedFacts<'a> {
     fn add_area(&mut self, publication: &'a Publication, area: &Area<'a>) {
         let place = area.place;
         let counts = area.counts;
-        self.put(place, Fact::Name, area.name);
-        self.put(place, Fact::Level, place.level.as_str());
+        self.add_field(place, Field::Name, area.name);
+        self.add_field(place, Field::Level, place.level.as_str());
         if let Some(district) = area.district {
-            self.put(place, Fact::Within, district.as_str());
+            self.add_field(place, Field::Within, district.as_str());
         }
-        self.put(place, Fact::Units, counts.units);
-        self.put(place, Fact::Reported, counts.reported);
-        self.put(place, Fact::Verified, counts.verified);
-        self.put(place, Fact::Held, counts.held);
-        self.put(place, Fact::Withheld, counts.withheld);
-        self.put(place, Fact::PercentReporting, counts.percent_reporting());
-        self.put(place, Fact::PercentVerified, counts.percent_verified());
+        self.add_field(place, Field::Units, counts.units);
+        self.add_field(place, Field::Reported, counts.reported);
+        self.add_field(place, Field::Verified, counts.verified);
+        self.add_field(place, Field::Held, counts.held);
+        self.add_field(place, Field::Withheld, counts.withheld);
+        self.add_field(place, Field::PercentReporting, counts.percent_reporting());
+        self.add_field(place, Field::PercentVerified, counts.percent_verified());
         let precincts = area.precincts;
-        self.put(place, Fact::Precincts, precincts.units);
-        self.put(place, Fact::PrecinctsReported, precincts.reported);
-        self.put(place, Fact::PrecinctsConfirmed, precincts.verified);
+        self.add_field(place, Field::Precincts, precincts.units);
+        self.add_field(place, Field::PrecinctsReported, precincts.reported);
+        self.add_field(place, Field::PrecinctsConfirmed, precincts.verified);
         let percent = precincts.percent_reporting();
-        self.put(place, Fact::PercentOfPrecincts, percent);
+        self.add_field(place, Field::PercentOfPrecincts, percent);
         self.add_location(place, place, area.is_test_line());
         for basis in Basis::ALL {
             for row in area_rows(publication, basis, place).unwrap_or_default() {
@@ -427,14 +427,14 @@ impl<'a> ExpectedFacts<'a> {
                 } else {
                     let column = Column::Cell(basis, ColumnId::SDE, name);
                     self.add(place, column, row.sde.decimal(4));
-                    self.add(place, Column::Exact(basis, name), row.sde.exact());
+                    self.add(place, Column::Fraction(basis, name), row.sde.exact());
                 }
             }
         }
     }
 
-    /// Compares a fact in a file with the expected one. Each fact may be in the file only once.
-    pub(crate) fn check_fact(
+    /// Compares a value in a file with the expected one. Each value may be in the file only once.
+    pub(crate) fn check_value(
         &self,
         place: PlaceId<'_>,
         column: Column<'_>,
@@ -446,15 +446,15 @@ impl<'a> ExpectedFacts<'a> {
         Ok(())
     }
 
-    /// Like [`ExpectedFacts::check_fact`], for facts that a table repeats in each of its rows. Returns whether the fact
-    /// was met before.
+    /// Like [`ExpectedValues::check_value`], for values that a table repeats in each of its rows. Returns whether the value
+    /// was found before.
     pub(crate) fn check_repeated(
         &self,
         place: PlaceId<'_>,
         column: Column<'_>,
         written: &str,
     ) -> Result<bool, ExportFault> {
-        if self.supplement.is_none() && matches!(column, Column::Fact(it) if it.is_of_supplement())
+        if self.supplement.is_none() && matches!(column, Column::Field(it) if it.is_of_supplement())
         {
             return Ok(false);
         }
@@ -469,15 +469,15 @@ impl<'a> ExpectedFacts<'a> {
         Ok(expected.is_matched.replace(true))
     }
 
-    fn get<'k>(&'k self, key: Key<'k>) -> Option<&'k ExpectedFact> {
+    fn get<'k>(&'k self, key: Key<'k>) -> Option<&'k ExpectedValue> {
         // This coercion shortens the lifetime of the map's names.
-        let facts: &'k BTreeMap<Key<'k>, ExpectedFact> = &self.facts;
-        facts.get(&key)
+        let values: &'k BTreeMap<Key<'k>, ExpectedValue> = &self.values;
+        values.get(&key)
     }
 
-    /// Returns an error for the first expected fact that is not in the file.
+    /// Returns an error for the first expected value that is not in the file.
     pub(crate) fn check_complete(&self) -> Result<(), ExportFault> {
-        for (key, expected) in &self.facts {
+        for (key, expected) in &self.values {
             if !expected.is_matched.get() {
                 let meant = expected.text.clone();
                 return Err(self.fault(key.place, key.column, Difference::Missing { meant }));
@@ -526,10 +526,10 @@ pub(crate) fn join_words(words: impl IntoIterator<Item = impl fmt::Display>) -> 
     words.join(" ")
 }
 
-/// Whether files of a format contain a fact.
-fn has_fact(format: Format, place: PlaceId<'_>, column: Column<'_>) -> bool {
+/// Whether files of a format contain a value.
+fn format_has_value(format: Format, place: PlaceId<'_>, column: Column<'_>) -> bool {
     match format {
-        Format::Json => !matches!(column, Column::Total(_) | Column::Fact(Fact::Winner)),
+        Format::Json => !matches!(column, Column::Total(_) | Column::Field(Field::Winner)),
         Format::CsvTidy => is_in_tables(place, column),
         Format::CsvWide => {
             matches!(place.level, Level::Whole | Level::Unit) && is_in_tables(place, column)
@@ -538,16 +538,16 @@ fn has_fact(format: Format, place: PlaceId<'_>, column: Column<'_>) -> bool {
     }
 }
 
-/// Tables have no place for facts about the whole publication. Five of these are repeated in every row, and the
+/// Tables have no place for values about the whole publication. Five of these are repeated in every row, and the
 /// outcome in some.
 fn is_in_tables(place: PlaceId<'_>, column: Column<'_>) -> bool {
     match (place.level, column) {
-        (Level::Group, _) | (_, Column::Exact(..) | Column::Total(_)) => false,
+        (Level::Group, _) | (_, Column::Fraction(..) | Column::Total(_)) => false,
         (_, Column::Cell(..)) => true,
-        (Level::Whole, Column::Fact(fact)) => fact.is_in_every_row() || fact.is_of_supplement(),
-        (_, Column::Fact(fact)) => !matches!(
-            fact,
-            Fact::Held | Fact::Withheld | Fact::PercentReporting | Fact::PercentVerified
+        (Level::Whole, Column::Field(field)) => field.is_in_every_row() || field.is_of_supplement(),
+        (_, Column::Field(field)) => !matches!(
+            field,
+            Field::Held | Field::Withheld | Field::PercentReporting | Field::PercentVerified
         ),
     }
 }
@@ -556,32 +556,32 @@ fn is_in_tables(place: PlaceId<'_>, column: Column<'_>) -> bool {
 /// it has only the number of units and the number of those that have reported.
 fn is_in_nist(place: PlaceId<'_>, column: Column<'_>) -> bool {
     match column {
-        Column::Exact(..) => false,
+        Column::Fraction(..) => false,
         Column::Total(_) => true,
         // The room's numbers for areas are sums. The checker adds them up instead.
         Column::Cell(basis, _, group) => {
             let is_area_sum = group.is_empty() && place.level != Level::Unit;
             basis == Basis::Reported && place.level != Level::National && !is_area_sum
         }
-        Column::Fact(fact) if fact.is_of_supplement() => fact == Fact::Winner,
-        Column::Fact(fact) => !matches!(
-            fact,
-            Fact::Findings
-                | Fact::Precincts
-                | Fact::PrecinctsReported
-                | Fact::PrecinctsConfirmed
-                | Fact::PercentOfPrecincts
-                | Fact::TestLine
-                | Fact::Contest
-                | Fact::ContestName
-                | Fact::ResultStatus
-                | Fact::CertifiedAt
-                | Fact::Undecided
-                | Fact::Verified
-                | Fact::Held
-                | Fact::Withheld
-                | Fact::PercentReporting
-                | Fact::PercentVerified
+        Column::Field(field) if field.is_of_supplement() => field == Field::Winner,
+        Column::Field(field) => !matches!(
+            field,
+            Field::Findings
+                | Field::Precincts
+                | Field::PrecinctsReported
+                | Field::PrecinctsConfirmed
+                | Field::PercentOfPrecincts
+                | Field::TestLine
+                | Field::Contest
+                | Field::ContestName
+                | Field::ResultStatus
+                | Field::CertifiedAt
+                | Field::Undecided
+                | Field::Verified
+                | Field::Held
+                | Field::Withheld
+                | Field::PercentReporting
+                | Field::PercentVerified
         ),
     }
 }

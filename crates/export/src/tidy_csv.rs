@@ -27,7 +27,7 @@ use serde::Serialize;
 
 use crate::areas::{Area, area_rows, areas};
 use crate::cells::{Cell, area_cells, unit_cells};
-use crate::facts::{certified_at, join_words};
+use crate::expected::{certified_at, join_words};
 use crate::names::as_text;
 use crate::place::{PlaceId, area_of};
 use crate::publication::{Figures, Publication};
