@@ -193,7 +193,7 @@ pub(crate) fn encode(bytes: &[u8]) -> String {
 }
 
 /// The number of symbols in a text that people typed.
-pub(crate) fn symbols_in(text: &str) -> usize {
+pub(crate) fn count_symbols(text: &str) -> usize {
     text.chars().filter(|symbol| !is_separator(*symbol)).count()
 }
 

@@ -28,8 +28,8 @@ use note::{Checkpoint, SignatureLine, SignedCheckpoint, VerifierKey};
 use crate::code::{ShortCode, first_bytes};
 use crate::election::{Election, Version};
 use crate::leaf::manifest::MAX_ORDINAL;
-use crate::proof::UnverifiedReceipt;
-use crate::verify::{Claim, Verification};
+use crate::proof_file::UnverifiedReceipt;
+use crate::verify::{ReceiptParts, Verification};
 
 const PREFIX: &str = "PT1:";
 const VERSION: u8 = 1;
@@ -217,14 +217,14 @@ impl CompactReceipt {
             return Err(CompactError::OtherEntry);
         }
         let checkpoint = self.checkpoint(election)?;
-        let claim = Claim {
+        let parts = ReceiptParts {
             entry,
             leaf: self.leaf,
             index: self.index(),
             proof: &self.proof,
             checkpoint: &checkpoint,
         };
-        Ok(claim.verify(election))
+        Ok(parts.verify(election))
     }
 
     /// The full receipt, built with the note that it is for. This verifies nothing.

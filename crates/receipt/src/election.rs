@@ -9,7 +9,7 @@ use merkle::{Hash, LeafIndex, TreeSize};
 use note::{Checkpoint, Origin, VerifierKey};
 
 use crate::leaf::manifest::{ElectionKind, Manifest, Recovered};
-use crate::leaf::person_key;
+use crate::leaf::parse_person_key;
 use crate::policy::Policy;
 
 /// A verified manifest chain with its files.
@@ -55,7 +55,7 @@ impl Election {
 
     /// Applies a recorded edit to the latest version. An edit of a unit that registrars have added is only listed,
     /// because a bundle does not have that unit.
-    pub(crate) fn edit(&mut self, edit: &Edit) {
+    pub(crate) fn apply_edit(&mut self, edit: &Edit) {
         let latest = self.latest().hash;
         let mut versions = self.versions.iter_mut();
         if let Some(Version { rules, roster, .. }) = versions.find(|it| it.hash == latest) {
@@ -205,6 +205,6 @@ impl Version {
     /// The key of a unit's slot from the roll. `None` also if the key is unsafe: nothing may be verified with
     /// such a key.
     pub fn chair_key(&self, unit: &UnitId, slot: Slot) -> Option<VerifierKey> {
-        person_key(self.roll.key(unit, slot)?)
+        parse_person_key(self.roll.key(unit, slot)?)
     }
 }

@@ -39,7 +39,7 @@ impl Fingerprint {
             return Ok(Self(PinnedHash::Whole(hash)));
         }
         // If a symbol of the long code is missing, the error must say so and not call the short code wrong.
-        if code::symbols_in(text) > 18 {
+        if code::count_symbols(text) > 18 {
             return code::decode(text).map(|bytes| Self(PinnedHash::Code(bytes)));
         }
         ShortCode::parse(text).map(|code| Self(PinnedHash::Short(code)))

@@ -150,28 +150,28 @@
 
 extern crate alloc;
 
+mod allowed_builds;
 mod bundle;
 mod code;
 mod compact;
 mod election;
 mod fingerprint;
 pub mod founders;
-mod freeze;
 pub mod leaf;
 mod lines;
 mod order;
 mod policy;
-mod proof;
+mod proof_file;
 mod read_request;
 mod verify;
-mod words;
+mod word_enum;
 
+pub use allowed_builds::{AllowedBuilds, BuildFreeze, BuildName};
 pub use bundle::{Bundle, BundleError, BundledManifest};
 pub use code::{BadCode, ShortCode, VoucherCode};
 pub use compact::{CompactError, CompactReceipt};
 pub use election::{Election, Version};
 pub use fingerprint::Fingerprint;
-pub use freeze::{AllowedBuilds, BuildFreeze, BuildName};
 pub use leaf::manifest::{
     Authority, CountedFile, Effect, ElectionKind, MAX_ORDINAL, Manifest, NodeId, NodeLine,
     NotEndorsed, PersonKey, Recovered, WitnessLine,
@@ -180,7 +180,7 @@ pub use leaf::{Header, Leaf, LeafKind};
 pub use lines::Malformed;
 pub use order::{Order, OrderVerb};
 pub use policy::{Evaluation, Policy, PolicyLog, PolicyWitness};
-pub use proof::{ReceiptError, UnverifiedReceipt};
+pub use proof_file::{ReceiptError, UnverifiedReceipt};
 pub use read_request::ReadRequest;
 pub use verify::{
     Author, Check, CheckName, CheckResult, Cosigner, CosignerPlace, Reason, Receipt, ReceiptLevel,

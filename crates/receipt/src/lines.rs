@@ -138,7 +138,7 @@ impl<'t> Lines<'t> {
     }
 
     /// Takes the next line if it is exactly this one.
-    pub(crate) fn flag(&mut self, line: &str) -> bool {
+    pub(crate) fn take_flag(&mut self, line: &str) -> bool {
         let found = self.next == Some(line);
         if found {
             self.advance();
@@ -148,7 +148,7 @@ impl<'t> Lines<'t> {
 
     /// Takes a line that must be exactly this one.
     pub(crate) fn expect_line(&mut self, line: &str) -> Result<(), Malformed> {
-        if self.flag(line) {
+        if self.take_flag(line) {
             Ok(())
         } else {
             Err(self.error(alloc::format!("expected `{line}`")))
@@ -175,7 +175,7 @@ impl<'t> Lines<'t> {
 
     /// Takes every line with this keyword, at most `limit`. `read` returns the fields that identify a line,
     /// and its value. The identifying fields must be strictly ascending.
-    pub(crate) fn list<K: Ord, T>(
+    pub(crate) fn sorted_list<K: Ord, T>(
         &mut self,
         keyword: &str,
         shape: &str,
@@ -209,7 +209,7 @@ impl<'t> Lines<'t> {
 }
 
 /// Exactly `N` fields between single spaces.
-pub(crate) fn fields<const N: usize>(line: &str) -> Option<[&str; N]> {
+pub(crate) fn split_fields<const N: usize>(line: &str) -> Option<[&str; N]> {
     let mut rest = Some(line);
     let mut fields = [""; N];
     for slot in &mut fields {
@@ -232,33 +232,33 @@ fn split_around(text: &str, at: usize) -> Option<(&str, &str)> {
 }
 
 /// A number that is not zero.
-pub(crate) fn positive(text: &str) -> Option<u64> {
+pub(crate) fn parse_positive(text: &str) -> Option<u64> {
     parse_number(text).filter(|number| *number > 0)
 }
 
 /// 44 canonical base64 characters of 32 bytes.
-pub(crate) fn hash(text: &str) -> Option<Hash> {
+pub(crate) fn parse_hash(text: &str) -> Option<Hash> {
     b64::decode_hash(text)
 }
 
 /// The hash of a leaf.
-pub(crate) fn leaf_hash(text: &str) -> Option<LeafHash> {
-    hash(text).map(LeafHash::from_hash)
+pub(crate) fn parse_leaf_hash(text: &str) -> Option<LeafHash> {
+    parse_hash(text).map(LeafHash::from_hash)
 }
 
 /// A field that is neither `-` nor the value it should be.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct NoValue;
+pub(crate) struct InvalidValue;
 
 /// Reads `-` as `None`, or a value.
-pub(crate) fn dash<T>(
+pub(crate) fn parse_or_dash<T>(
     text: &str,
     read: impl FnOnce(&str) -> Option<T>,
-) -> Result<Option<T>, NoValue> {
+) -> Result<Option<T>, InvalidValue> {
     if text == "-" {
         return Ok(None);
     }
-    read(text).map(Some).ok_or(NoValue)
+    read(text).map(Some).ok_or(InvalidValue)
 }
 
 /// The text of a hash, or `-`.

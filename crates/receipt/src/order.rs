@@ -133,41 +133,47 @@ impl Order {
 impl OrderVerb {
     fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
         let shape = "<ordinal>";
-        if let Some(members) = lines.optional("found", "<hash of the members>", lines::hash)? {
+        if let Some(members) =
+            lines.optional("found", "<hash of the members>", lines::parse_hash)?
+        {
             return Ok(Self::Found(members));
         }
-        if let Some(add) = lines.optional("add", "<ordinal> <incarnation> <peers> <api>", add)? {
+        if let Some(add) =
+            lines.optional("add", "<ordinal> <incarnation> <peers> <api>", parse_add)?
+        {
             return Ok(add);
         }
         if let Some(voters) = lines.optional("voters", "<ordinal>,<ordinal>", parse_voters)? {
             return Ok(Self::Voters(voters));
         }
-        if let Some(node) = lines.optional("leave", shape, ordinal)? {
+        if let Some(node) = lines.optional("leave", shape, parse_ordinal)? {
             return Ok(Self::Leave(node));
         }
-        if let Some(node) = lines.optional("transfer", shape, ordinal)? {
+        if let Some(node) = lines.optional("transfer", shape, parse_ordinal)? {
             return Ok(Self::Transfer(node));
         }
-        if let Some(node) = lines.optional("drain", shape, ordinal)? {
+        if let Some(node) = lines.optional("drain", shape, parse_ordinal)? {
             return Ok(Self::Drain(node));
         }
-        if let Some(node) = lines.optional("resume-cosigning", shape, ordinal)? {
+        if let Some(node) = lines.optional("resume-cosigning", shape, parse_ordinal)? {
             return Ok(Self::ResumeCosigning(node));
         }
-        lines.value("resume", shape, ordinal).map(Self::Resume)
+        lines
+            .value("resume", shape, parse_ordinal)
+            .map(Self::Resume)
     }
 }
 
-fn ordinal(text: &str) -> Option<u64> {
-    lines::positive(text).filter(|ordinal| *ordinal <= MAX_ORDINAL)
+fn parse_ordinal(text: &str) -> Option<u64> {
+    lines::parse_positive(text).filter(|ordinal| *ordinal <= MAX_ORDINAL)
 }
 
 fn parse_voters(text: &str) -> Option<BTreeSet<u64>> {
-    text.split(',').map(ordinal).collect()
+    text.split(',').map(parse_ordinal).collect()
 }
 
-fn add(text: &str) -> Option<OrderVerb> {
-    let [number, incarnation, peers, api] = lines::fields(text)?;
+fn parse_add(text: &str) -> Option<OrderVerb> {
+    let [number, incarnation, peers, api] = lines::split_fields(text)?;
     let is_hex = |byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
     let incarnation_fits = incarnation.len() == 32 && incarnation.bytes().all(is_hex);
     let addresses_fit = [peers, api]
@@ -175,7 +181,7 @@ fn add(text: &str) -> Option<OrderVerb> {
         .all(|address| (1..=MAX_ADDRESS_LEN).contains(&address.len()));
     (incarnation_fits && addresses_fit).then_some(())?;
     Some(OrderVerb::Add {
-        ordinal: ordinal(number)?,
+        ordinal: parse_ordinal(number)?,
         incarnation: incarnation.into(),
         peer_address: peers.into(),
         api_address: api.into(),

@@ -49,7 +49,7 @@ struct Service<D> {
     status_counts: Mutex<BTreeMap<u16, u64>>,
 }
 
-type Shared<D> = Arc<Service<D>>;
+type SharedService<D> = Arc<Service<D>>;
 
 /// The paths of this witness.
 pub fn router<D, P, C>(keeper: Keeper<D>, pin: P, clock: C) -> Router
@@ -85,7 +85,7 @@ pub async fn serve(
 }
 
 async fn add_checkpoint<D: Disk + Send + 'static>(
-    State(service): State<Shared<D>>,
+    State(service): State<SharedService<D>>,
     body: Body,
 ) -> Response {
     let response = match service.permits.try_acquire() {
@@ -133,7 +133,7 @@ fn to_response(answer: Answer) -> Response {
 }
 
 async fn checkpoint<D: Disk>(
-    State(service): State<Shared<D>>,
+    State(service): State<SharedService<D>>,
     Path(log): Path<String>,
 ) -> Response {
     if log != merkle::sha256(service.pin.origin().as_str().as_bytes()).to_hex() {
@@ -146,14 +146,14 @@ async fn checkpoint<D: Disk>(
     }
 }
 
-async fn livez<D: Disk>(State(service): State<Shared<D>>) -> Response {
+async fn livez<D: Disk>(State(service): State<SharedService<D>>) -> Response {
     match lock(&service.keeper).stopped() {
         None => text_response(StatusCode::OK, "ok"),
         Some(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
     }
 }
 
-async fn metrics<D: Disk>(State(service): State<Shared<D>>) -> Response {
+async fn metrics<D: Disk>(State(service): State<SharedService<D>>) -> Response {
     let (size, stopped, contradictions) = {
         let keeper = lock(&service.keeper);
         let memory = keeper.memory();

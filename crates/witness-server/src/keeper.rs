@@ -71,7 +71,7 @@ impl<D: Disk> Keeper<D> {
         let Some(rules) = pin.judge(signed.checkpoint()) else {
             return Answer::Declined(Decline::UnknownOrigin);
         };
-        if self.has_forgotten(signed) {
+        if self.is_memory_stale(signed) {
             self.stopped = Some(STALE_MEMORY);
             return Answer::Stopped(STALE_MEMORY);
         }
@@ -110,7 +110,7 @@ impl<D: Disk> Keeper<D> {
     /// Whether the checkpoint has this witness's own signature but is larger than the largest tree that
     /// the witness remembers. Every request is checked for this, because only this witness can make the
     /// signature.
-    fn has_forgotten(&self, signed: &SignedCheckpoint) -> bool {
+    fn is_memory_stale(&self, signed: &SignedCheckpoint) -> bool {
         let key = self.memory.key().verifier();
         let line = signed.line_of(key);
         let head = signed.checkpoint();

@@ -6,20 +6,20 @@
 //! memory   the key and the largest tree cosigned, stored durably before a signature is sent
 //! keeper   answers one request after another, and keeps contradictions
 //! http     the HTTP paths, with limits on bodies and on how many are read at the same time
-//! program  the command line of `tally-witness`
+//! cli      the command line of `tally-witness`
 //! ```
 //!
 //! `witness::Witness`, which is pure, decides what to cosign. This module provides its clock, disk and
 //! listener.
 
+mod cli;
 mod http;
 mod keeper;
 mod memory;
 mod pin;
-mod program;
 
+pub use cli::run;
 pub use http::{router, serve};
 pub use keeper::{Answer, Keeper};
 pub use memory::{Memory, MemoryError};
 pub use pin::{Pin, Pinned, pinned_by};
-pub use program::run;

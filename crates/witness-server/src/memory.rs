@@ -105,7 +105,11 @@ impl Memory<Directory> {
             write_secret(&folder.join(&temporary), &key.to_secret_text())?;
             disk.sync(&temporary)?;
             disk.rename(&temporary, KEY)?;
-            write_durably(&disk, IDENTITY, identity(&key, origin, None).as_bytes())?;
+            write_durably(
+                &disk,
+                IDENTITY,
+                identity_text(&key, origin, None).as_bytes(),
+            )?;
         }
         let mut memory = Memory::load(disk, origin)?;
         memory.lock = Some(lock);
@@ -131,7 +135,7 @@ impl<D: Disk> Memory<D> {
                 SignedCheckpoint::parse(&bytes)
                     .ok()
                     .filter(|newest| newest.checkpoint().origin == *origin)
-                    .filter(|newest| own_time(&key, newest).is_some())
+                    .filter(|newest| own_cosignature_time(&key, newest).is_some())
                     .ok_or(MemoryError::Damaged { file: CHECKPOINT })?,
             ),
         };
@@ -174,7 +178,7 @@ impl<D: Disk> Memory<D> {
     pub fn last_time(&self) -> UnixSeconds {
         let newest = self.newest.as_ref();
         newest
-            .and_then(|newest| own_time(&self.key, newest))
+            .and_then(|newest| own_cosignature_time(&self.key, newest))
             .unwrap_or(UnixSeconds::new(0))
     }
 
@@ -183,7 +187,7 @@ impl<D: Disk> Memory<D> {
     /// the disk.
     pub fn remember(&mut self, signed: SignedCheckpoint) -> io::Result<()> {
         write_durably(&self.disk, CHECKPOINT, &signed.to_bytes())?;
-        let text = identity(&self.key, &self.origin, Some(&signed));
+        let text = identity_text(&self.key, &self.origin, Some(&signed));
         write_durably(&self.disk, IDENTITY, text.as_bytes())?;
         self.newest = Some(signed);
         Ok(())
@@ -223,12 +227,12 @@ fn size_and_root(newest: Option<&SignedCheckpoint>) -> LastSeen {
 }
 
 /// The time of this key's own line, if it has one that verifies.
-fn own_time(key: &CosignerKey, signed: &SignedCheckpoint) -> Option<UnixSeconds> {
+fn own_cosignature_time(key: &CosignerKey, signed: &SignedCheckpoint) -> Option<UnixSeconds> {
     let line = signed.line_of(key.verifier())?;
     key.verifier().verify_cosignature(signed.checkpoint(), line)
 }
 
-fn identity(key: &CosignerKey, origin: &Origin, newest: Option<&SignedCheckpoint>) -> String {
+fn identity_text(key: &CosignerKey, origin: &Origin, newest: Option<&SignedCheckpoint>) -> String {
     let LastSeen { size, root } = size_and_root(newest);
     let root = b64::encode_hash(&root);
     format!("{}\n{origin}\n{size}\n{root}\n", key.verifier())

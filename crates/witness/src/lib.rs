@@ -23,10 +23,10 @@ extern crate alloc;
 
 pub mod gate;
 pub mod gossip;
-mod judge;
+mod outside_witness;
 mod request;
 mod state;
 
-pub use judge::{Considered, Decline, LastSeen, NoWitness, Witness};
+pub use outside_witness::{Considered, Decline, LastSeen, NoWitness, Witness};
 pub use request::{AddCheckpoint, MAX_REQUEST_BYTES, RequestError};
 pub use state::{LastSigned, StateError};

@@ -11,7 +11,7 @@ use merkle::LeafIndex;
 use super::Bundle;
 use crate::election::Election;
 use crate::leaf::{Amend, Leaf};
-use crate::proof::UnverifiedReceipt;
+use crate::proof_file::UnverifiedReceipt;
 use crate::verify::{Author, Receipt};
 
 /// The most receipts that are verified. Bundles that were joined have several for one leaf.
@@ -34,7 +34,10 @@ impl Bundle {
 pub(super) fn apply(election: &mut Election, bundle: &Bundle) {
     for receipt in verify_all(election, bundle, false).values() {
         if let Leaf::Amend(amend) = receipt.leaf() {
-            amend.edits.iter().for_each(|edit| election.edit(edit));
+            amend
+                .edits
+                .iter()
+                .for_each(|edit| election.apply_edit(edit));
         }
     }
 }

@@ -20,7 +20,7 @@ use crate::leaf::manifest::Manifest;
 use crate::lines::Malformed;
 
 /// One verified version, without its files.
-pub(super) struct Link {
+pub(super) struct ChainLink {
     pub(super) manifest: Manifest,
     pub(super) hash: Hash,
     pub(super) leaf: Option<LeafIndex>,
@@ -28,8 +28,8 @@ pub(super) struct Link {
 }
 
 /// The versions, ascending by number, version 1 first.
-pub(super) fn verify(bundle: &Bundle, pinned: Fingerprint) -> Result<Vec<Link>, BundleError> {
-    let links = bundle.manifests.iter().map(Link::read);
+pub(super) fn verify(bundle: &Bundle, pinned: Fingerprint) -> Result<Vec<ChainLink>, BundleError> {
+    let links = bundle.manifests.iter().map(ChainLink::read);
     let mut links = links.collect::<Result<Vec<_>, _>>()?;
     links.sort_by_key(|link| (link.manifest.version, link.hash));
     links.dedup_by_key(|link| link.hash);
@@ -52,7 +52,7 @@ pub(super) fn verify(bundle: &Bundle, pinned: Fingerprint) -> Result<Vec<Link>, 
     Ok(links)
 }
 
-impl Link {
+impl ChainLink {
     fn read(bundled: &BundledManifest) -> Result<Self, BundleError> {
         let note = bundled.note.clone();
         let Leaf::Manifest(manifest) = Leaf::parse(&note).map_err(BundleError::Malformed)? else {
@@ -88,14 +88,14 @@ impl Link {
     }
 }
 
-fn check_endorsed(signer: &Manifest, link: &Link) -> Result<(), BundleError> {
+fn check_endorsed(signer: &Manifest, link: &ChainLink) -> Result<(), BundleError> {
     let version = link.manifest.version;
     signer
         .endorses(&link.note)
         .map_err(|why| BundleError::NotEndorsed { version, why })
 }
 
-fn predecessor<'l>(links: &'l [Link], link: &Link) -> Result<&'l Link, BundleError> {
+fn predecessor<'l>(links: &'l [ChainLink], link: &ChainLink) -> Result<&'l ChainLink, BundleError> {
     links
         .iter()
         .find(|other| Some(other.hash) == link.manifest.previous)
@@ -103,7 +103,11 @@ fn predecessor<'l>(links: &'l [Link], link: &Link) -> Result<&'l Link, BundleErr
 }
 
 /// Checks what a version may not change, and what it must change.
-fn check_follows(previous: &Link, link: &Link, first: &Link) -> Result<(), &'static str> {
+fn check_follows(
+    previous: &ChainLink,
+    link: &ChainLink,
+    first: &ChainLink,
+) -> Result<(), &'static str> {
     let (old, new) = (&previous.manifest, &link.manifest);
     if new.header.genesis != Some(first.hash) || new.header.election != old.header.election {
         return Err("it names another election");
@@ -128,7 +132,7 @@ fn check_follows(previous: &Link, link: &Link, first: &Link) -> Result<(), &'sta
 
 /// Checks that ordinals, ids and keys are never reused. Under the same origin, an earlier ordinal or id must
 /// belong to the same node with the same keys. Under a new origin every node needs new keys.
-fn check_no_reuse(links: &[Link], link: &Link) -> Result<(), String> {
+fn check_no_reuse(links: &[ChainLink], link: &ChainLink) -> Result<(), String> {
     let mut ancestor = Some(link);
     while let Some(previous) = ancestor.and_then(|child| predecessor(links, child).ok()) {
         for old in previous.manifest.machines() {

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use caucus::{Roll, Roster, Rules};
 use merkle::{Hash, sha256};
 
-use super::chain::Link;
+use super::chain::ChainLink;
 use super::{Bundle, BundleError};
 use crate::election::Version;
 use crate::leaf::manifest::Manifest;
@@ -37,8 +37,8 @@ impl<'b> FileCache<'b> {
         })
     }
 
-    pub(super) fn open(&mut self, link: Link) -> Result<Version, BundleError> {
-        let Link {
+    pub(super) fn load_version(&mut self, link: ChainLink) -> Result<Version, BundleError> {
+        let ChainLink {
             manifest,
             hash,
             leaf,

@@ -25,7 +25,7 @@ use note::SignedNote;
 use super::{Bundle, BundleError};
 use crate::election::{Election, Version};
 use crate::leaf::manifest::Effect;
-use crate::proof::UnverifiedReceipt;
+use crate::proof_file::UnverifiedReceipt;
 use crate::verify::{Reason, Verdict};
 
 /// Puts in force the versions whose leaf a receipt proves, and checks that all leaves are consistent.

@@ -20,7 +20,7 @@ use note::SignedNote;
 use crate::election::Election;
 use crate::fingerprint::Fingerprint;
 use crate::leaf::{Amend, LeafKind};
-use crate::proof::UnverifiedReceipt;
+use crate::proof_file::UnverifiedReceipt;
 
 pub use error::BundleError;
 
@@ -85,7 +85,7 @@ impl Election {
     pub fn open(bundle: &Bundle, fingerprint: Fingerprint) -> Result<Self, BundleError> {
         let links = chain::verify(bundle, fingerprint)?;
         let mut files = files::FileCache::new(bundle)?;
-        let versions = links.into_iter().map(|link| files.open(link));
+        let versions = links.into_iter().map(|link| files.load_version(link));
         let versions = versions.collect::<Result<Vec<_>, BundleError>>()?;
         let mut election = Self::from_chain(versions).ok_or(BundleError::NoManifest)?;
         in_force::resolve(&mut election, bundle)?;

@@ -46,7 +46,7 @@ fields!(Amend: edits, reason);
 impl Field for Vec<Edit> {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
         const SHAPE: &str = "<subject> <text>";
-        let edits = lines.list("edit", SHAPE, Amend::MAX_EDITS, |line| {
+        let edits = lines.sorted_list("edit", SHAPE, Amend::MAX_EDITS, |line| {
             read_edit(line).map(|edit| (edit.subject().clone(), edit))
         })?;
         if edits.is_empty() {

@@ -65,7 +65,7 @@ values! {
 
 impl Field for Hash {
     fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, Malformed> {
-        lines.value(keyword, "<hash>", lines::hash)
+        lines.value(keyword, "<hash>", lines::parse_hash)
     }
 
     fn write(&self, keyword: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -75,7 +75,7 @@ impl Field for Hash {
 
 impl Field for LeafHash {
     fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, Malformed> {
-        lines.value(keyword, "<leaf hash>", lines::leaf_hash)
+        lines.value(keyword, "<leaf hash>", lines::parse_leaf_hash)
     }
 
     fn write(&self, keyword: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {

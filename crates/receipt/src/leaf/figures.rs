@@ -16,12 +16,12 @@ use note::b64;
 
 use super::field::Field;
 use crate::lines::{self, Lines, Malformed};
-use crate::words::words;
+use crate::word_enum::word_enum;
 
 /// Maximum number of pieces of evidence that one sheet may name.
 pub const MAX_EVIDENCE: usize = 16;
 
-words! {
+word_enum! {
     /// How a second record of a sheet was made, or a report that the chair did not key.
     pub enum Channel {
         /// Keyed from the paper sheet.
@@ -48,9 +48,9 @@ pub struct Evidence {
 
 impl Evidence {
     fn parse(text: &str) -> Option<(String, Self)> {
-        let [hash, media_type, bytes] = lines::fields(text)?;
+        let [hash, media_type, bytes] = lines::split_fields(text)?;
         let evidence = Self {
-            hash: lines::hash(hash)?,
+            hash: lines::parse_hash(hash)?,
             media_type: MediaType::parse(media_type)?,
             bytes: parse_number(bytes)?,
         };
@@ -120,7 +120,7 @@ impl Count for u64 {
 
 impl Count for Option<u64> {
     fn parse(text: &str) -> Option<Self> {
-        lines::dash(text, parse_number).ok()
+        lines::parse_or_dash(text, parse_number).ok()
     }
 
     fn text(self) -> String {
@@ -131,16 +131,17 @@ impl Count for Option<u64> {
 impl<N: Count> Field for Figures<N> {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
         let cells = if lines.is_at("cell") {
-            lines.list("cell", CELL_SHAPE, MAX_CELLS, |text| {
-                let [column, group, number] = lines::fields(text)?;
-                let cell = cell(column, group)?;
+            lines.sorted_list("cell", CELL_SHAPE, MAX_CELLS, |text| {
+                let [column, group, number] = lines::split_fields(text)?;
+                let cell = parse_cell(column, group)?;
                 Some((cell.clone(), (cell, N::parse(number)?)))
             })?
         } else {
             read_iowa_2020(lines)?
         };
         let ties = lines.repeated("tie", TIE_SHAPE, MAX_TIES, parse_tie)?;
-        let evidence = lines.list("evidence", EVIDENCE_SHAPE, MAX_EVIDENCE, Evidence::parse)?;
+        let evidence =
+            lines.sorted_list("evidence", EVIDENCE_SHAPE, MAX_EVIDENCE, Evidence::parse)?;
         Ok(Self {
             worksheet: Worksheet::new(cells, ties),
             evidence,
@@ -153,24 +154,25 @@ impl<N: Count> Field for Figures<N> {
 }
 
 /// Parses a cell from its column and its group as written in a note.
-pub(super) fn cell(column: &str, group: &str) -> Option<Cell> {
+pub(super) fn parse_cell(column: &str, group: &str) -> Option<Cell> {
     Some(Cell {
         column: ColumnId::parse(column)?,
-        group: lines::dash(group, |group| GroupId::parse(group).ok()).ok()?,
+        group: lines::parse_or_dash(group, |group| GroupId::parse(group).ok()).ok()?,
     })
 }
 
 /// Reads the cells of a sheet of Iowa 2020, which has its own lines.
 fn read_iowa_2020<N: Count>(lines: &mut Lines<'_>) -> Result<Vec<(Cell, N)>, Malformed> {
     let attendees = lines.value("attendees", "<number>", N::parse)?;
-    let mut votes = lines.list("votes", "<1 or 2> <group> <number>", usize::MAX, |text| {
-        let [round, group, number] = lines::fields(text)?;
-        let round = Round::parse(round)?;
-        let cell = Cell::of(round.column(), &GroupId::parse(group).ok()?);
-        Some(((round, group), (cell, N::parse(number)?)))
-    })?;
-    let delegates = lines.list("delegates", "<group> <number>", usize::MAX, |text| {
-        let [group, number] = lines::fields(text)?;
+    let mut votes =
+        lines.sorted_list("votes", "<1 or 2> <group> <number>", usize::MAX, |text| {
+            let [round, group, number] = lines::split_fields(text)?;
+            let round = Round::parse(round)?;
+            let cell = Cell::of(round.column(), &GroupId::parse(group).ok()?);
+            Some(((round, group), (cell, N::parse(number)?)))
+        })?;
+    let delegates = lines.sorted_list("delegates", "<group> <number>", usize::MAX, |text| {
+        let [group, number] = lines::split_fields(text)?;
         let cell = Cell::of(ColumnId::DELEGATES, &GroupId::parse(group).ok()?);
         Some((group, (cell, N::parse(number)?)))
     })?;
@@ -269,7 +271,7 @@ pub(super) fn write_cell(f: &mut fmt::Formatter<'_>, cell: &Cell, number: &str) 
     writeln!(f, "cell {} {group} {number}", cell.column)
 }
 
-words! {
+word_enum! {
     /// The alignment of a `votes` line.
     pub enum Round {
         /// First alignment.
@@ -294,7 +296,7 @@ const TIE_SHAPE: &str =
     "<award|reduce|merge> <groups, ascending> <one of them> <coin|straws|cards>";
 
 fn parse_tie(text: &str) -> Option<Tie> {
-    let [kind, groups, settled_for, chance] = lines::fields(text)?;
+    let [kind, groups, settled_for, chance] = lines::split_fields(text)?;
     let groups = groups
         .split(',')
         .map(|group| GroupId::parse(group).ok())

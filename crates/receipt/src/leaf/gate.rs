@@ -48,7 +48,7 @@ impl Scope {
         if text == "all" {
             return Some(Self::All);
         }
-        match lines::fields(text)? {
+        match lines::split_fields(text)? {
             ["county", county] => CountyId::parse(county).ok().map(Self::County),
             ["unit", unit] => UnitId::parse(unit).ok().map(Self::Unit),
             [_, _] => None,
@@ -76,7 +76,7 @@ fields!(Close: reason);
 impl Close {
     /// The totals that it certifies, if its reason names some.
     pub fn certified(&self) -> Option<CertifiedTotals> {
-        CertifiedTotals::named_in(&self.reason)
+        CertifiedTotals::from_reason(&self.reason)
     }
 }
 
@@ -102,7 +102,7 @@ impl CertifiedTotals {
         StatedReason(format!("certified totals {} {hash}", self.index))
     }
 
-    fn named_in(reason: &StatedReason) -> Option<Self> {
+    fn from_reason(reason: &StatedReason) -> Option<Self> {
         let rest = reason.as_str().strip_prefix("certified totals ")?;
         let (index, hash) = rest.split_once(' ')?;
         Some(Self {

@@ -8,7 +8,7 @@ use merkle::{Hash, LeafHash};
 use note::{KeyId, KeyName, SignatureLine, UnixSeconds, VerifierKey};
 
 use crate::lines::{self, Lines, Malformed};
-use crate::words::words;
+use crate::word_enum::word_enum;
 
 /// The lines after the first one: the election, the note's id and the claimed time.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -50,7 +50,7 @@ impl Header {
                 ElectionId::parse(text).ok()
             })?,
             genesis: lines.value("genesis", "<hash>", |text| {
-                lines::dash(text, lines::hash).ok()
+                lines::parse_or_dash(text, lines::parse_hash).ok()
             })?,
             id: lines.value("id", "<32 lower-case hexadecimal characters>", |text| {
                 SubmissionId::parse(text).ok()
@@ -71,7 +71,7 @@ impl fmt::Display for Header {
     }
 }
 
-words! {
+word_enum! {
     /// What a person's key may be used for.
     pub enum Role {
         /// Operates the nodes; may activate a successor manifest.
@@ -101,7 +101,7 @@ impl Role {
     }
 }
 
-words! {
+word_enum! {
     /// `yes` or `no` in a note.
     pub enum Answered {
         /// `yes`
@@ -150,7 +150,7 @@ impl KeyReference {
     }
 
     pub(super) fn parse(text: &str) -> Option<Self> {
-        let [name, id] = lines::fields(text)?;
+        let [name, id] = lines::split_fields(text)?;
         Some(Self {
             name: KeyName::parse(name).ok()?,
             id: KeyId::parse(id)?,

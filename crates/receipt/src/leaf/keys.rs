@@ -8,7 +8,7 @@ use note::{Algorithm, VerifierKey};
 use super::field::{Field, fields};
 use super::header::{Header, KeyReference, Role, StatedReason};
 use crate::lines::{Lines, Malformed};
-use crate::words::words;
+use crate::word_enum::word_enum;
 
 /// A new key for a slot of a unit or for a role. Active from the next leaf on.
 ///
@@ -66,7 +66,7 @@ impl Enrol {
     pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
         let place = Place::read(lines)?;
         let line = lines.number();
-        let key = lines.value("vkey", "<verifier key of type Ed25519>", person_key)?;
+        let key = lines.value("vkey", "<verifier key of type Ed25519>", parse_person_key)?;
         if let Place::Slot { unit, slot } = &place {
             let name = alloc::format!("{}/{unit}/{}", header.election, slot);
             if key.name().as_str() != name {
@@ -101,7 +101,7 @@ impl Enrol {
 }
 
 /// A key that signs notes: plain Ed25519, not a cosigner's.
-pub(crate) fn person_key(text: &str) -> Option<VerifierKey> {
+pub(crate) fn parse_person_key(text: &str) -> Option<VerifierKey> {
     VerifierKey::parse(text)
         .ok()
         .filter(|key| key.algorithm() == Algorithm::Ed25519)
@@ -126,7 +126,7 @@ pub struct Revoke {
     pub reason: StatedReason,
 }
 
-words! {
+word_enum! {
     /// What happens to the earlier notes of a revoked key.
     pub enum Earlier {
         /// The key was stolen. Current reports, second entries and reviews that it signed are withdrawn, and

@@ -32,7 +32,7 @@ pub use figures::{
 };
 pub use gate::{Activate, CertifiedTotals, Close, Gate, Scope};
 pub use header::{Answered, Header, KeyReference, Role, StatedReason};
-pub(crate) use keys::person_key;
+pub(crate) use keys::parse_person_key;
 pub use keys::{Earlier, Enrol, Place, Revoke};
 pub use report::{Attest, CountAgain, Submission};
 pub use review::{Answer, ClaimedCell, Decision, DecisionWord, Dispute, FindingName, Review, Void};
@@ -43,7 +43,7 @@ pub use unknown::UnknownKind;
 pub use vouchers::Vouchers;
 
 use crate::lines::{Lines, Malformed, line_at};
-use crate::words::words;
+use crate::word_enum::word_enum;
 
 /// The earlier name of [`StatedReason`].
 #[deprecated = "it is called `StatedReason`"]
@@ -55,7 +55,7 @@ pub type Column = ColumnId;
 
 use manifest::Manifest;
 
-words! {
+word_enum! {
     /// The types of leaves.
     pub enum LeafKind {
         /// The people, nodes, keys and files of the election.

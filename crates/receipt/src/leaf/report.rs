@@ -44,9 +44,9 @@ impl Submission {
         Ok(Self {
             header,
             unit: UnitId::read(lines, "unit")?,
-            seq: lines.value("seq", "<number from 1>", lines::positive)?,
+            seq: lines.value("seq", "<number from 1>", lines::parse_positive)?,
             supersedes: lines.value("supersedes", "<leaf hash or ->", |text| {
-                lines::dash(text, lines::leaf_hash).ok()
+                lines::parse_or_dash(text, lines::parse_leaf_hash).ok()
             })?,
             channel: lines.optional("channel", "<paper|phone|photo>", |word| {
                 Channel::parse(word).filter(|channel| *channel != Channel::Room)

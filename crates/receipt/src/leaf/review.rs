@@ -12,7 +12,7 @@ use super::field::{Field, fields};
 use super::figures::{self, CELL_SHAPE};
 use super::header::{Answered, Header, StatedReason};
 use crate::lines::{self, Lines, Malformed};
-use crate::words::words;
+use crate::word_enum::word_enum;
 
 /// Maximum number of findings in one review.
 const MAX_FINDINGS: usize = 256;
@@ -56,7 +56,7 @@ pub enum Decision {
     Take(LeafHash),
 }
 
-words! {
+word_enum! {
     /// The word of a decision.
     pub enum DecisionWord {
         /// [`Decision::Accept`]
@@ -125,7 +125,7 @@ impl FindingName {
 
 impl Field for Vec<FindingName> {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
-        lines.list("finding", "<code>", MAX_FINDINGS, |text| {
+        lines.sorted_list("finding", "<code>", MAX_FINDINGS, |text| {
             let name = FindingName::parse(text)?;
             Some((name.clone(), name))
         })
@@ -193,8 +193,8 @@ pub struct ClaimedCell {
 
 impl ClaimedCell {
     fn parse(text: &str) -> Option<(Cell, Self)> {
-        let [column, group, claimed] = lines::fields(text)?;
-        let cell = figures::cell(column, group)?;
+        let [column, group, claimed] = lines::split_fields(text)?;
+        let cell = figures::parse_cell(column, group)?;
         let claimed = parse_number(claimed)?;
         Some((cell.clone(), Self { cell, claimed }))
     }
@@ -204,7 +204,7 @@ impl Dispute {
     pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
         let unit = Field::read(lines, "unit")?;
         let of = Field::read(lines, "of")?;
-        let cells = lines.list("cell", CELL_SHAPE, MAX_CELLS, ClaimedCell::parse)?;
+        let cells = lines.sorted_list("cell", CELL_SHAPE, MAX_CELLS, ClaimedCell::parse)?;
         if cells.is_empty() {
             return Err(lines.error(alloc::format!("expected `cell {CELL_SHAPE}`")));
         }

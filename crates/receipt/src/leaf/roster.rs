@@ -57,14 +57,16 @@ impl Field for Amendment {
             return lines.value("add", "unit <as in the roster>", parse);
         }
         if lines.is_at("close") {
-            return lines.value("close", "unit <unit>", |text| match lines::fields(text)? {
-                ["unit", unit] => UnitId::parse(unit).ok().map(Self::Close),
-                [_, _] => None,
+            return lines.value("close", "unit <unit>", |text| {
+                match lines::split_fields(text)? {
+                    ["unit", unit] => UnitId::parse(unit).ok().map(Self::Close),
+                    [_, _] => None,
+                }
             });
         }
         if lines.is_at("merge") {
             return lines.value("merge", "<from> <into> <delegates>", |text| {
-                let [from, into, delegates] = lines::fields(text)?;
+                let [from, into, delegates] = lines::split_fields(text)?;
                 let (from, into) = (UnitId::parse(from).ok()?, UnitId::parse(into).ok()?);
                 let delegates = parse_number(delegates).and_then(Delegates::new)?;
                 (from != into).then_some(Self::Merge {

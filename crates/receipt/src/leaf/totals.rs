@@ -127,12 +127,12 @@ impl DerivedTotals {
             election: lines.value("election", "<election>", |text| {
                 ElectionId::parse(text).ok()
             })?,
-            genesis: lines.value("genesis", "<hash>", lines::hash)?,
+            genesis: lines.value("genesis", "<hash>", lines::parse_hash)?,
             of: lines.value("of", "<leaf index>", |text| {
                 parse_number(text).map(LeafIndex::new)
             })?,
-            rows: lines.list("row", ROW_SHAPE, usize::MAX, TotalsRow::parse)?,
-            results: lines.value("results", "<hash>", lines::hash)?,
+            rows: lines.sorted_list("row", ROW_SHAPE, usize::MAX, TotalsRow::parse)?,
+            results: lines.value("results", "<hash>", lines::parse_hash)?,
         })
     }
 

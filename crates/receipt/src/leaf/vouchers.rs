@@ -10,7 +10,7 @@ use note::b64;
 
 use super::field::Field;
 use super::header::{Header, StatedReason};
-use crate::lines::{Lines, Malformed, hash};
+use crate::lines::{Lines, Malformed, parse_hash};
 
 /// The vouchers of a unit that has none. They are valid from the next leaf on.
 ///
@@ -42,8 +42,8 @@ impl Vouchers {
 
     pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
         let unit = UnitId::read(lines, "unit")?;
-        let hashes = lines.list("voucher", "<hash>", Self::MAX.into(), |text| {
-            Some((text, hash(text)?))
+        let hashes = lines.sorted_list("voucher", "<hash>", Self::MAX.into(), |text| {
+            Some((text, parse_hash(text)?))
         })?;
         if hashes.is_empty() {
             return Err(lines.error("expected `voucher <hash>`"));

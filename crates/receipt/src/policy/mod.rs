@@ -12,7 +12,7 @@
 //! An election's policies follow from its manifest: [`Policy::receipt_for`] and [`Policy::final_for`]. The
 //! files exist so that other programs can check the same rules.
 
-mod derive;
+mod from_manifest;
 mod parse;
 
 use alloc::collections::{BTreeMap, BTreeSet};

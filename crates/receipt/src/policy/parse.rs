@@ -103,7 +103,7 @@ impl PolicyReader {
             return Err(self.error("the witness's key is listed twice"));
         }
         self.check_limit(self.witnesses.len())?;
-        let name = self.define(name)?;
+        let name = self.define_name(name)?;
         let url = url.map(String::from);
         self.witnesses.push(PolicyWitness { name, key, url });
         Ok(())
@@ -131,7 +131,7 @@ impl PolicyReader {
                 .ok_or_else(|| self.error("a group needs `all`, `any` or 1 to all members"))?,
         };
         self.check_limit(self.groups.len())?;
-        let name = self.define(name)?;
+        let name = self.define_name(name)?;
         let members = members.iter().map(ToString::to_string).collect();
         self.groups.push(Group {
             name,
@@ -164,7 +164,7 @@ impl PolicyReader {
         }
     }
 
-    fn define(&mut self, name: &str) -> Result<String, Malformed> {
+    fn define_name(&mut self, name: &str) -> Result<String, Malformed> {
         if name == "none" || !self.names.insert(name.to_string()) {
             return Err(self.error(format!("`{name}` is taken")));
         }

@@ -11,9 +11,9 @@ use alloc::vec::Vec;
 use caucus::{Slot, UnitId};
 use note::{KeyName, SignatureLine, SignedNote, VerifierKey};
 
-use super::Claim;
+use super::ReceiptParts;
 use super::check::{Check, CheckName, CheckResult, Reason};
-use super::entry::ReadEntry;
+use super::entry::ParsedEntry;
 use crate::election::{Election, Version};
 use crate::leaf::{Leaf, Place, Role, Signers};
 
@@ -39,15 +39,15 @@ pub struct Signatory {
     pub place: Place,
 }
 
-pub(super) fn examine(
-    entry: &ReadEntry,
+pub(super) fn check_author(
+    entry: &ParsedEntry,
     election: &Election,
-    claim: &Claim<'_>,
+    parts: &ReceiptParts<'_>,
 ) -> (Check, Author) {
     let name = CheckName::Author;
     let unknown = Author::NotKnown { name: None };
     let Some(leaf) = &entry.leaf else {
-        let sentence = if claim.entry.is_some() && entry.check.result == CheckResult::NotChecked {
+        let sentence = if parts.entry.is_some() && entry.check.result == CheckResult::NotChecked {
             "Not checked: who signed it, because this program does not know who may."
         } else {
             "Not checked: there is no report to look at."
@@ -59,7 +59,7 @@ pub(super) fn examine(
         return (Check::passed(name, sentence), Author::Known(Vec::new()));
     };
     let version = election
-        .in_force_at_leaf(claim.checkpoint.checkpoint(), claim.index)
+        .in_force_at_leaf(parts.checkpoint.checkpoint(), parts.index)
         .unwrap_or_else(|| election.latest());
     let author = match signatories(leaf, note, election, version) {
         Ok(author) => author,

@@ -5,9 +5,9 @@ use alloc::string::String;
 use note::KeyName;
 
 use crate::lines::Malformed;
-use crate::words::words;
+use crate::word_enum::word_enum;
 
-words! {
+word_enum! {
     /// The checks, in the order in which they are made.
     pub enum CheckName {
         /// The leaf's index is within the tree.

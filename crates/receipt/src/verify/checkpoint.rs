@@ -39,7 +39,7 @@ pub(super) fn not_checked() -> CheckedLines {
 }
 
 /// Verifies every line with the keys of the version in force, counting distinct keys.
-pub(super) fn examine(
+pub(super) fn check_lines(
     signed: &SignedCheckpoint,
     election: &Election,
     version: &Version,
@@ -80,8 +80,8 @@ const UNCOUNTED: &str =
 #[derive(Default)]
 struct LineChecker {
     /// Who signed for the log, or with which key, in words.
-    logs: Vec<String>,
-    bad_log: Option<KeyName>,
+    log_signers: Vec<String>,
+    bad_log_key: Option<KeyName>,
     signers: Vec<Cosigner>,
     bad_cosigner: Option<KeyName>,
     ignored: Vec<String>,
@@ -100,12 +100,12 @@ impl LineChecker {
         let checkpoint = signed.checkpoint();
         if let Some(node) = manifest.nodes.iter().find(|node| node.log.claims(line)) {
             if node.log.verifies(&checkpoint.text(), line) && !signed.repeats(&node.log) {
-                self.logs.push(match manifest.log_key() {
+                self.log_signers.push(match manifest.log_key() {
                     Some(_) => "with the log's own key".to_string(),
                     None => format!("by node {}", node.id),
                 });
             } else {
-                self.bad_log = Some(line.name.clone());
+                self.bad_log_key = Some(line.name.clone());
             }
             return;
         }
@@ -165,7 +165,7 @@ impl LineChecker {
 
     fn log_check(&self) -> Check {
         let name = CheckName::LogSignature;
-        match (&self.bad_log, self.logs.as_slice()) {
+        match (&self.bad_log_key, self.log_signers.as_slice()) {
             (Some(key), _) => {
                 let sentence = format!("The signature of the log, `{key}`, is not valid.");
                 Check::failed(name, Reason::BadLine { name: key.clone() }, sentence)
@@ -174,8 +174,8 @@ impl LineChecker {
                 let sentence = "No node that this bundle knows signed for the log.";
                 Check::failed(name, Reason::NoLogSignature, sentence)
             }
-            (None, logs) => {
-                let signers = logs.join(", ");
+            (None, log_signers) => {
+                let signers = log_signers.join(", ");
                 Check::passed(name, format!("The state of the log is signed {signers}."))
             }
         }

@@ -12,7 +12,7 @@ use crate::election::Election;
 use crate::leaf::{Leaf, Submission, UnknownKind};
 
 /// The result of reading the entry.
-pub(super) struct ReadEntry {
+pub(super) struct ParsedEntry {
     pub(super) check: Check,
     /// The content, if it is a leaf of this election.
     pub(super) leaf: Option<Leaf>,
@@ -20,9 +20,9 @@ pub(super) struct ReadEntry {
     pub(super) note: Option<SignedNote>,
 }
 
-pub(super) fn read(entry: Option<&[u8]>, election: &Election) -> ReadEntry {
+pub(super) fn read(entry: Option<&[u8]>, election: &Election) -> ParsedEntry {
     let name = CheckName::Entry;
-    let unread = |check| ReadEntry {
+    let unread = |check| ParsedEntry {
         check,
         leaf: None,
         note: None,
@@ -52,7 +52,7 @@ pub(super) fn read(entry: Option<&[u8]>, election: &Election) -> ReadEntry {
         );
         return unread(Check::failed(name, Reason::WrongElection, sentence));
     }
-    ReadEntry {
+    ParsedEntry {
         check: Check::passed(name, describe(&leaf, election)),
         leaf: Some(leaf),
         note,

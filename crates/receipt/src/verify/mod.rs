@@ -23,7 +23,7 @@ use crate::code::ShortCode;
 use crate::election::{Election, Version};
 use crate::leaf::Leaf;
 use crate::leaf::manifest::Recovered;
-use crate::proof::UnverifiedReceipt;
+use crate::proof_file::UnverifiedReceipt;
 
 pub use author::{Author, Signatory};
 pub use check::{Check, CheckName, CheckResult, Reason};
@@ -33,19 +33,19 @@ pub use verdict::{Verdict, Verification};
 impl UnverifiedReceipt {
     /// Makes every check and returns the verdict.
     pub fn verify(&self, election: &Election) -> Verification {
-        let claim = Claim {
+        let parts = ReceiptParts {
             entry: Some(self.entry()),
             leaf: self.leaf_hash(),
             index: self.index(),
             proof: self.proof(),
             checkpoint: self.checkpoint(),
         };
-        claim.verify(election)
+        parts.verify(election)
     }
 }
 
 /// The content of a receipt, from its file or its short form.
-pub(crate) struct Claim<'r> {
+pub(crate) struct ReceiptParts<'r> {
     /// The exact bytes of the leaf, if they are available. INVARIANT: `leaf` is their hash.
     pub(crate) entry: Option<&'r [u8]>,
     pub(crate) leaf: LeafHash,
@@ -55,7 +55,7 @@ pub(crate) struct Claim<'r> {
 }
 
 /// The findings of the checks, without their results.
-struct CheckFacts {
+struct CheckDetails {
     leaf: Option<Leaf>,
     author: Author,
     level: ReceiptLevel,
@@ -65,17 +65,17 @@ struct CheckFacts {
     manifest: u64,
 }
 
-impl Claim<'_> {
+impl ReceiptParts<'_> {
     pub(crate) fn verify(&self, election: &Election) -> Verification {
         let index_check = self.check_index();
         let (origin, version) = self.check_origin(election);
         let lines = match version {
-            Some(version) => checkpoint::examine(self.checkpoint, election, version),
+            Some(version) => checkpoint::check_lines(self.checkpoint, election, version),
             None => checkpoint::not_checked(),
         };
         let inclusion = self.check_inclusion();
         let read = entry::read(self.entry, election);
-        let (author_check, author) = author::examine(&read, election, self);
+        let (author_check, author) = author::check_author(&read, election, self);
         let checks = Vec::from([
             index_check,
             origin,
@@ -86,7 +86,7 @@ impl Claim<'_> {
             author_check,
         ]);
         let version = version.unwrap_or_else(|| election.latest());
-        let facts = CheckFacts {
+        let details = CheckDetails {
             leaf: read.leaf,
             author,
             level: lines.level,
@@ -95,16 +95,16 @@ impl Claim<'_> {
             manifest: version.manifest().version,
         };
         Verification {
-            verdict: self.verdict(election, &checks, facts),
+            verdict: self.verdict(election, &checks, details),
             checks,
             ignored: lines.ignored,
         }
     }
 
-    fn verdict(&self, election: &Election, checks: &[Check], facts: CheckFacts) -> Verdict {
-        let (level, signers, manifest) = (facts.level, facts.signers, facts.manifest);
-        match (worst_failure(checks), self.entry, facts.leaf) {
-            (Some(Failure::Incomplete(_)), _, _) if facts.has_new_nodes => {
+    fn verdict(&self, election: &Election, checks: &[Check], details: CheckDetails) -> Verdict {
+        let (level, signers, manifest) = (details.level, details.signers, details.manifest);
+        match (worst_failure(checks), self.entry, details.leaf) {
+            (Some(Failure::Incomplete(_)), _, _) if details.has_new_nodes => {
                 Verdict::NeedsNewerBundle { manifest }
             }
             (Some(Failure::Incomplete(Reason::TooFewNodes { need, got })), _, _) => {
@@ -123,7 +123,7 @@ impl Claim<'_> {
                 leaf,
                 level,
                 signers,
-                author: facts.author,
+                author: details.author,
                 manifest,
                 lost: self.recovery_without(election),
             })),

@@ -11,10 +11,10 @@ use super::author::Author;
 use crate::code::ShortCode;
 use crate::leaf::Leaf;
 use crate::leaf::manifest::{NodeId, Recovered};
-use crate::proof::UnverifiedReceipt;
-use crate::words::words;
+use crate::proof_file::UnverifiedReceipt;
+use crate::word_enum::word_enum;
 
-words! {
+word_enum! {
     /// How much a receipt proves.
     pub enum ReceiptLevel {
         /// A majority of the nodes have stored the report.

@@ -39,13 +39,13 @@ pub(super) struct LineNumbers {
     pub(super) opens: u32,
 }
 
-pub(super) fn validate(manifest: &Manifest, starts: &LineNumbers) -> Result<(), Malformed> {
+pub(super) fn validate(manifest: &Manifest, first_lines: &LineNumbers) -> Result<(), Malformed> {
     check_version(manifest)?;
     let mut used = UsedNames::default();
-    check_people(manifest, starts, &mut used)?;
-    check_machines(manifest, starts, &mut used)?;
+    check_people(manifest, first_lines, &mut used)?;
+    check_machines(manifest, first_lines, &mut used)?;
     if manifest.opens > manifest.closes {
-        let line = line_at(starts.opens, 1);
+        let line = line_at(first_lines.opens, 1);
         return Err(Malformed::new(line, "it closes before it opens"));
     }
     Ok(())
@@ -81,12 +81,12 @@ fn check_version(manifest: &Manifest) -> Result<(), Malformed> {
 
 fn check_people(
     manifest: &Manifest,
-    starts: &LineNumbers,
+    first_lines: &LineNumbers,
     used: &mut UsedNames,
 ) -> Result<(), Malformed> {
     let node_prefix = format!("{}/", manifest.origin);
     for (offset, person) in manifest.keys.iter().enumerate() {
-        let line = line_at(starts.keys, offset);
+        let line = line_at(first_lines.keys, offset);
         let name = person.key.name();
         if name == manifest.origin.key_name() || name.as_str().starts_with(&node_prefix) {
             return Err(Malformed::new(line, "a person's key has a node's name"));
@@ -98,7 +98,7 @@ fn check_people(
         .keys_of(Role::Authority)
         .map(VerifierKey::name)
         .collect();
-    let authority_line = starts.keys.saturating_sub(1);
+    let authority_line = first_lines.keys.saturating_sub(1);
     if !manifest.authority.names.iter().eq(names.iter().copied()) {
         let what = "the names are not those of the keys of role authority";
         return Err(Malformed::new(authority_line, what));
@@ -111,7 +111,7 @@ fn check_people(
     for (role, needed) in MIN_KEYS {
         if manifest.keys_of(role).count() < needed {
             let what = format!("role {role} needs at least {needed} keys");
-            return Err(Malformed::new(starts.keys, what));
+            return Err(Malformed::new(first_lines.keys, what));
         }
     }
     Ok(())
@@ -119,11 +119,11 @@ fn check_people(
 
 fn check_machines(
     manifest: &Manifest,
-    starts: &LineNumbers,
+    first_lines: &LineNumbers,
     used: &mut UsedNames,
 ) -> Result<(), Malformed> {
     if manifest.nodes.is_empty() {
-        return Err(Malformed::new(starts.nodes, "at least one node"));
+        return Err(Malformed::new(first_lines.nodes, "at least one node"));
     }
     // A receipt has one line of the log and may have one of each cosigner. Verifiers read at most
     // `MAX_SIGNATURES` lines.
@@ -131,15 +131,15 @@ fn check_machines(
     if nodes.saturating_add(witnesses).saturating_add(1) > MAX_SIGNATURES {
         let what =
             format!("more nodes and witnesses than a checkpoint has lines ({MAX_SIGNATURES})");
-        return Err(Malformed::new(starts.nodes, what));
+        return Err(Malformed::new(first_lines.nodes, what));
     }
     // A log key that all machines share is one key. If only some machines share a log key, it is a duplicate.
     if let Some(key) = manifest.log_key() {
-        used.add_key(starts.nodes, key)?;
+        used.add_key(first_lines.nodes, key)?;
     }
     for (start, list) in [
-        (starts.nodes, &manifest.nodes),
-        (starts.spares, &manifest.spares),
+        (first_lines.nodes, &manifest.nodes),
+        (first_lines.spares, &manifest.spares),
     ] {
         for (offset, node) in list.iter().enumerate() {
             check_machine(manifest, line_at(start, offset), node, used)?;
@@ -147,7 +147,7 @@ fn check_machines(
     }
     let node_prefix = format!("{}/", manifest.origin);
     for (offset, witness) in manifest.witnesses.iter().enumerate() {
-        let line = line_at(starts.witnesses, offset);
+        let line = line_at(first_lines.witnesses, offset);
         used.add_id(line, &witness.id)?;
         used.add_name(line, &witness.key)?;
         used.add_key(line, &witness.key)?;

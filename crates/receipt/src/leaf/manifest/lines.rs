@@ -13,7 +13,7 @@ use super::{
     PersonKey, Recovered, WitnessLine,
 };
 use crate::leaf::header::{Header, Role};
-use crate::leaf::keys::person_key;
+use crate::leaf::keys::parse_person_key;
 use crate::lines::{self, Lines, Malformed};
 
 /// The lists of a manifest have no limit of their own, because the number of lines of the whole text is
@@ -22,11 +22,11 @@ const NO_LIMIT: usize = usize::MAX;
 
 impl Manifest {
     pub(crate) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
-        let version = lines.value("version", "<number from 1>", lines::positive)?;
+        let version = lines.value("version", "<number from 1>", lines::parse_positive)?;
         let previous = lines.value("previous", "<hash or ->", |text| {
-            lines::dash(text, lines::hash).ok()
+            lines::parse_or_dash(text, lines::parse_hash).ok()
         })?;
-        let effect = if lines.flag("successor") {
+        let effect = if lines.take_flag("successor") {
             Effect::OnceActivated
         } else {
             Effect::WithItsLeaf
@@ -34,13 +34,13 @@ impl Manifest {
         let kind = lines.value("kind", "<live|rehearsal>", ElectionKind::parse)?;
         let origin = lines.value("origin", "<origin>", parse_origin)?;
         let recovered = lines.optional("recovered", "<origin> <size> <root>", parse_recovered)?;
-        let lost = lines.list("lost", "<hash>", NO_LIMIT, |text| {
-            Some((text, lines::hash(text)?))
+        let lost = lines.sorted_list("lost", "<hash>", NO_LIMIT, |text| {
+            Some((text, lines::parse_hash(text)?))
         })?;
         let members = Members::read(lines)?;
-        let starts = LineNumbers {
+        let first_lines = LineNumbers {
             opens: lines.number(),
-            ..members.starts
+            ..members.first_lines
         };
         let seconds = |text: &str| parse_number(text).map(UnixSeconds::new);
         let manifest = Self {
@@ -59,14 +59,16 @@ impl Manifest {
             witnesses: members.witnesses,
             opens: lines.value("opens", "<seconds>", seconds)?,
             closes: lines.value("closes", "<seconds>", seconds)?,
-            receipt_policy: lines
-                .value("policy", "receipt <hash>", |it| named_hash(it, "receipt"))?,
-            final_policy: lines.value("policy", "final <hash>", |it| named_hash(it, "final"))?,
-            roll: lines.value("roll", "<count> <hash>", counted_file)?,
-            roster: lines.value("roster", "<count> <hash>", counted_file)?,
-            rules: lines.value("rules", "<hash>", lines::hash)?,
+            receipt_policy: lines.value("policy", "receipt <hash>", |it| {
+                parse_named_hash(it, "receipt")
+            })?,
+            final_policy: lines
+                .value("policy", "final <hash>", |it| parse_named_hash(it, "final"))?,
+            roll: lines.value("roll", "<count> <hash>", parse_counted_file)?,
+            roster: lines.value("roster", "<count> <hash>", parse_counted_file)?,
+            rules: lines.value("rules", "<hash>", lines::parse_hash)?,
         };
-        check::validate(&manifest, &starts)?;
+        check::validate(&manifest, &first_lines)?;
         Ok(manifest)
     }
 
@@ -134,28 +136,33 @@ struct Members {
     nodes: Vec<NodeLine>,
     spares: Vec<NodeLine>,
     witnesses: Vec<WitnessLine>,
-    starts: LineNumbers,
+    first_lines: LineNumbers,
 }
 
 impl Members {
     fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
-        let mut starts = LineNumbers::default();
-        let authority = lines.value("authority", "<threshold> <names, ascending>", authority)?;
-        starts.keys = lines.number();
-        let keys = lines.list("key", "<role> <verifier key>", NO_LIMIT, parse_person)?;
-        starts.nodes = lines.number();
-        let nodes = lines.list("node", NODE_SHAPE, NO_LIMIT, parse_node)?;
-        starts.spares = lines.number();
-        let spares = lines.list("spare", NODE_SHAPE, NO_LIMIT, parse_node)?;
-        starts.witnesses = lines.number();
-        let witnesses = lines.list("witness", "<id> <verifier key>", NO_LIMIT, parse_witness)?;
+        let mut first_lines = LineNumbers::default();
+        let authority = lines.value(
+            "authority",
+            "<threshold> <names, ascending>",
+            parse_authority,
+        )?;
+        first_lines.keys = lines.number();
+        let keys = lines.sorted_list("key", "<role> <verifier key>", NO_LIMIT, parse_person)?;
+        first_lines.nodes = lines.number();
+        let nodes = lines.sorted_list("node", NODE_SHAPE, NO_LIMIT, parse_node)?;
+        first_lines.spares = lines.number();
+        let spares = lines.sorted_list("spare", NODE_SHAPE, NO_LIMIT, parse_node)?;
+        first_lines.witnesses = lines.number();
+        let witnesses =
+            lines.sorted_list("witness", "<id> <verifier key>", NO_LIMIT, parse_witness)?;
         Ok(Self {
             authority,
             keys,
             nodes,
             spares,
             witnesses,
-            starts,
+            first_lines,
         })
     }
 }
@@ -167,66 +174,66 @@ fn parse_origin(text: &str) -> Option<Origin> {
 }
 
 fn parse_recovered(text: &str) -> Option<Recovered> {
-    let [old, size, root] = lines::fields(text)?;
+    let [old, size, root] = lines::split_fields(text)?;
     Some(Recovered {
         origin: parse_origin(old)?,
-        size: lines::positive(size).map(TreeSize::new)?,
-        root: lines::hash(root)?,
+        size: lines::parse_positive(size).map(TreeSize::new)?,
+        root: lines::parse_hash(root)?,
     })
 }
 
-fn authority(text: &str) -> Option<Authority> {
+fn parse_authority(text: &str) -> Option<Authority> {
     let (threshold, names) = text.split_once(' ')?;
     let names = names
         .split(' ')
         .map(|name| KeyName::parse(name).ok())
         .collect::<Option<Vec<_>>>()?;
     let ascending = names.is_sorted_by(|before, after| before < after);
-    let threshold = lines::positive(threshold)?;
+    let threshold = lines::parse_positive(threshold)?;
     ascending.then_some(Authority { threshold, names })
 }
 
 fn parse_person(text: &str) -> Option<(&str, PersonKey)> {
-    let [role, key] = lines::fields(text)?;
-    let (role, key) = (Role::parse(role)?, person_key(key)?);
+    let [role, key] = lines::split_fields(text)?;
+    let (role, key) = (Role::parse(role)?, parse_person_key(key)?);
     Some((text, PersonKey { role, key }))
 }
 
 fn parse_node(text: &str) -> Option<(u64, NodeLine)> {
-    let [ordinal, id, log, cosigner] = lines::fields(text)?;
+    let [ordinal, id, log, cosigner] = lines::split_fields(text)?;
     let node = NodeLine {
-        ordinal: lines::positive(ordinal).filter(|ordinal| *ordinal <= MAX_ORDINAL)?,
+        ordinal: lines::parse_positive(ordinal).filter(|ordinal| *ordinal <= MAX_ORDINAL)?,
         id: NodeId::parse(id)?,
-        log: person_key(log)?,
-        cosigner: cosigner_key(cosigner)?,
+        log: parse_person_key(log)?,
+        cosigner: parse_cosigner_key(cosigner)?,
     };
     Some((node.ordinal, node))
 }
 
 fn parse_witness(text: &str) -> Option<(NodeId, WitnessLine)> {
-    let [id, key] = lines::fields(text)?;
+    let [id, key] = lines::split_fields(text)?;
     let witness = WitnessLine {
         id: NodeId::parse(id)?,
-        key: cosigner_key(key)?,
+        key: parse_cosigner_key(key)?,
     };
     Some((witness.id.clone(), witness))
 }
 
-fn cosigner_key(text: &str) -> Option<VerifierKey> {
+fn parse_cosigner_key(text: &str) -> Option<VerifierKey> {
     VerifierKey::parse(text)
         .ok()
         .filter(|key| key.algorithm() == Algorithm::CosignatureV1)
 }
 
-fn named_hash(text: &str, name: &str) -> Option<Hash> {
-    let [word, hash] = lines::fields(text)?;
-    (word == name).then(|| lines::hash(hash))?
+fn parse_named_hash(text: &str, name: &str) -> Option<Hash> {
+    let [word, hash] = lines::split_fields(text)?;
+    (word == name).then(|| lines::parse_hash(hash))?
 }
 
-fn counted_file(text: &str) -> Option<CountedFile> {
-    let [count, hash] = lines::fields(text)?;
+fn parse_counted_file(text: &str) -> Option<CountedFile> {
+    let [count, hash] = lines::split_fields(text)?;
     Some(CountedFile {
         count: parse_number(count)?,
-        hash: lines::hash(hash)?,
+        hash: lines::parse_hash(hash)?,
     })
 }

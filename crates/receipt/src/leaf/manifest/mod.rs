@@ -15,7 +15,7 @@ use note::{KeyName, Origin, SignedNote, UnixSeconds, VerifierKey};
 
 use super::Leaf;
 use super::header::{Header, Role};
-use crate::words::words;
+use crate::word_enum::word_enum;
 
 /// The largest ordinal. The short form of a receipt has six bits for a node.
 pub const MAX_ORDINAL: u64 = 63;
@@ -65,7 +65,7 @@ pub struct Manifest {
     pub rules: Hash,
 }
 
-words! {
+word_enum! {
     /// Whether a manifest is for the real election or a rehearsal.
     pub enum ElectionKind {
         /// The real election.

@@ -1,7 +1,7 @@
 //! Closed lists of words: enums whose variants each have exactly one spelling in a text.
 
 /// Declares an enum with `ALL`, `as_str`, `parse` and `Display`.
-macro_rules! words {
+macro_rules! word_enum {
     (
         $(#[$attribute:meta])*
         pub enum $name:ident {
@@ -42,4 +42,4 @@ macro_rules! words {
     };
 }
 
-pub(crate) use words;
+pub(crate) use word_enum;

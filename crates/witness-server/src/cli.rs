@@ -148,7 +148,7 @@ async fn run_witness(args: Args) -> Result<(), StartFailure> {
     );
     let current = Arc::clone(&followed.current);
     let reloads = tokio::spawn(reload(source, current));
-    let stop = interrupted().map_err(StartFailure::Start)?;
+    let stop = shutdown_signal().map_err(StartFailure::Start)?;
     let router = router(Keeper::new(memory), followed, SystemClock::start());
     let result = serve(listener, router, stop).await;
     reloads.abort();
@@ -156,7 +156,7 @@ async fn run_witness(args: Args) -> Result<(), StartFailure> {
 }
 
 /// Resolves when a person or a service manager stops the program.
-fn interrupted() -> std::io::Result<impl Future<Output = ()>> {
+fn shutdown_signal() -> std::io::Result<impl Future<Output = ()>> {
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     Ok(async move {
