@@ -106,7 +106,7 @@ fn draw_foot(page: &mut Page<'_>, card: &Card) -> Result<(), QrTooLarge> {
         return Ok(());
     };
     page.y -= gap;
-    page.draw_rule(MARGIN, page.width);
+    page.draw_divider(MARGIN, page.width);
     page.y -= 10.0;
     let (top, indent) = (page.y, SMALL_QR_SIDE + 16.0);
     page.draw_qr(&second_qr.scan, SMALL_QR_SIDE)?;
@@ -201,7 +201,7 @@ impl<'f> Page<'f> {
     }
 
     /// Draws a thin horizontal line at the current height.
-    pub(crate) fn draw_rule(&mut self, x: f32, width: f32) {
+    pub(crate) fn draw_divider(&mut self, x: f32, width: f32) {
         self.content
             .set_line_width(0.25)
             .move_to(x, self.y)

@@ -1,16 +1,16 @@
 //! The reporting sheet: the form on which a precinct writes and signs its figures. It contains no secret.
 //!
-//! Programs find the cells in a photograph from four corner marks and a code. `layout.rs` has the places and `code.rs`
+//! Programs find the cells in a photograph from four corner marks and a code. `layout.rs` has the places and `qr_code.rs`
 //! the code's text. Printed sheets outlive releases, so a change of either needs a new first word in the code.
 
 mod canvas;
-mod code;
 mod contests;
-mod frame;
+mod header_footer;
 mod layout;
-mod method;
+mod qr_code;
 mod rows;
 mod table;
+mod voting_rules;
 mod words;
 
 use caucus::{Cell, County, Rules, Unit, Worksheet};
@@ -98,18 +98,18 @@ pub fn sheets_with_spares_of(
     });
     let mut pages = Vec::new();
     for (sheet, rules) in sheets {
-        let notes = words::notes(&fonts, rules, sheet.unit);
-        let notes_height = if rules.has_contests() && notes.is_empty() {
+        let footnotes = words::footnotes(&fonts, rules, sheet.unit);
+        let footnotes_height = if rules.has_contests() && footnotes.is_empty() {
             0
         } else {
-            frame::notes_height(&fonts, &notes)
+            header_footer::footnotes_height(&fonts, &footnotes)
         };
-        let grids = layout::grids(rules, notes_height);
+        let grids = layout::grids(rules, footnotes_height);
         pages.extend(grids.into_iter().map(|grid| SheetPage {
             election,
             rules,
             sheet,
-            notes: notes.clone(),
+            footnotes: footnotes.clone(),
             grid,
         }));
     }
@@ -133,7 +133,7 @@ struct SheetPage<'s> {
     rules: &'s Rules,
     sheet: ReportingSheet<'s>,
     /// The sentences under the table of the last page.
-    notes: Vec<String>,
+    footnotes: Vec<String>,
     grid: Grid,
 }
 

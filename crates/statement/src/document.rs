@@ -9,7 +9,7 @@ use pdf::Paper;
 use pdf::statement::{Block, Statement};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 
-use crate::contrary::ContraryRecords;
+use crate::differing_records::DifferingRecords;
 use crate::extent::Extent;
 use crate::history::History;
 use crate::source::Source;
@@ -48,7 +48,7 @@ impl<'v> Document<'v> {
         };
         let certification = source.night.certification;
         let was_certified = certification.is_some_and(|it| !it.is_corrected);
-        let is_overtaken = was_certified && extent.official == Official::Corrected;
+        let is_outdated = was_certified && extent.official == Official::Corrected;
         Ok(Some(Self {
             source,
             manifest,
@@ -56,7 +56,7 @@ impl<'v> Document<'v> {
             canvass,
             lists_precincts: false,
             recovery: extent.recovery,
-            new_outcomes: is_overtaken.then_some(&extent.outcomes),
+            new_outcomes: is_outdated.then_some(&extent.outcomes),
         }))
     }
 
@@ -91,25 +91,29 @@ impl<'v> Document<'v> {
     /// The sections in their order. The last one names `paper` in the command that makes the file again.
     pub fn statement(&self, paper: Paper) -> Result<Statement, Fault> {
         let (source, night) = (&self.source, &self.source.night);
-        let (contrary, history) = (ContraryRecords::read(source)?, History::read(source)?);
+        let (differing, history) = (DifferingRecords::read(source)?, History::read(source)?);
         let (opening_day, status) = (source.day(self.manifest.opens), self.status());
         let mut blocks = vec![
             Block::Title(format!("Statement of the result\n{}", night.rules.title())),
             Block::Paragraph(format!("Reporting opened on {opening_day}. {status}")),
         ];
         let new_outcomes = self.new_outcomes.unwrap_or_default();
-        blocks.extend(first_page::outcomes(source, new_outcomes));
-        let evidence = first_page::evidence(source, &self.canvass, &contrary, &history)?;
+        blocks.extend(first_page::outcome_section(source, new_outcomes));
+        let evidence = first_page::evidence_section(source, &self.canvass, &differing, &history)?;
         blocks.extend(evidence);
         let (code, signatures) = self.certification()?.unzip();
         blocks.extend(signatures.into_iter().flatten());
         blocks.push(Block::PageBreak);
         for contest in &source.contests {
-            blocks.extend(totals::overall(source, contest));
+            blocks.extend(totals::contest_tables(source, contest));
         }
-        let marked_units = contrary.units();
-        blocks.extend(totals::by_area(source, self.lists_precincts, &marked_units));
-        blocks.extend(contrary.table(source)?);
+        let marked_units = differing.units();
+        blocks.extend(totals::area_tables(
+            source,
+            self.lists_precincts,
+            &marked_units,
+        ));
+        blocks.extend(differing.table(source)?);
         blocks.extend(first_page::unchecked_precincts(source, &self.canvass)?);
         blocks.extend(history.tables());
         blocks.extend(self.how_to_check(paper));
@@ -147,13 +151,13 @@ impl<'v> Document<'v> {
         });
         let blocks = [
             Block::Heading("We certify this result".to_owned()),
-            Block::Note(format!(
+            Block::SmallPrint(format!(
                 "The signatures that count are in entry {} of the log. To check that this statement is genuine and still \
                  current, type {code} at /check on the party's results site, or scan the code there.",
                 change.leaf.index
             )),
             Block::Signatures {
-                code: code.clone(),
+                qr_text: code.clone(),
                 signers: signers.collect(),
             },
         ];
@@ -183,7 +187,7 @@ impl<'v> Document<'v> {
         );
         [
             Block::Heading("How to check this statement".to_owned()),
-            Block::Note(text),
+            Block::SmallPrint(text),
         ]
     }
 }

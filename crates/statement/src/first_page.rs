@@ -6,15 +6,15 @@ use caucus::{OpenReason, Standing, counted, counted_as, with_commas};
 use export::canvass::{Canvass, PaperCounts};
 use export::{Announcement, Shown, Summary};
 use ledger::{Fault, PaperState};
-use pdf::statement::{Block, Fact};
+use pdf::statement::{Block, LabelledRow};
 
-use crate::contrary::ContraryRecords;
+use crate::differing_records::DifferingRecords;
 use crate::history::History;
 use crate::source::{Contest, Source};
 
 /// `corrected` are the outcomes after a correction.
-pub(crate) fn outcomes(source: &Source<'_>, corrected: &[Announcement]) -> [Block; 2] {
-    let facts = source.contests.iter().map(|contest| {
+pub(crate) fn outcome_section(source: &Source<'_>, corrected: &[Announcement]) -> [Block; 2] {
+    let rows = source.contests.iter().map(|contest| {
         let (announcement, winners) = (&contest.announcement, contest.ranking.winners());
         let update = corrected.iter().find(|it| it.contest == announcement.contest);
         let correction = update
@@ -29,16 +29,16 @@ pub(crate) fn outcomes(source: &Source<'_>, corrected: &[Announcement]) -> [Bloc
         let is_unresolved = winners.write_ins_could_win
             || !winners.tied.is_empty()
             || !winners.withdrawn.is_empty();
-        let blank = if is_unresolved && announcement.is_certified && contest.ranking.elects() {
+        let prompt = if is_unresolved && announcement.is_certified && contest.ranking.elects() {
             "For the publishers to fill in by hand: who is elected, and how that was settled"
         } else if announcement.is_certified && contest.ranking.delegates().is_some() && !contest.ranking.is_settled() {
             "For the publishers to fill in by hand: who gets the other delegates, and how that was settled"
         } else {
             ""
         };
-        Fact {
+        LabelledRow {
             label: contest.name.clone(),
-            note: match contest.summary.rules().delegation() {
+            caption: match contest.summary.rules().delegation() {
                 Some(it) => counted(it.total(), "national delegate"),
                 None => contest.summary.rules().method_in_words().join("; "),
             },
@@ -46,37 +46,37 @@ pub(crate) fn outcomes(source: &Source<'_>, corrected: &[Announcement]) -> [Bloc
             text: (announcement.details() + &correction.unwrap_or_default())
                 .trim()
                 .to_owned(),
-            blank: blank.to_owned(),
+            handwriting_prompt: prompt.to_owned(),
         }
     });
     [
         Block::Heading("The result".to_owned()),
-        Block::Facts(facts.collect()),
+        Block::LabelledRows(rows.collect()),
     ]
 }
 
-pub(crate) fn evidence(
+pub(crate) fn evidence_section(
     source: &Source<'_>,
     canvass: &Canvass,
-    contrary: &ContraryRecords,
+    differing: &DifferingRecords,
     history: &History,
 ) -> Result<[Block; 2], Fault> {
-    let facts = [
+    let rows = [
         ("Precincts", precincts_text(source)?),
         ("Signed paper", paper_text(source, canvass)),
-        ("Other figures", contrary.summary(source)),
+        ("Other figures", differing.summary(source)),
         ("Earlier statements", history.predecessor_text.clone()),
         ("Stolen keys", history.stolen_keys_text()),
     ];
-    let facts = facts.into_iter().filter(|(_, text)| !text.is_empty());
-    let facts = facts.map(|(label, text)| Fact {
+    let rows = rows.into_iter().filter(|(_, text)| !text.is_empty());
+    let rows = rows.map(|(label, text)| LabelledRow {
         label: label.to_owned(),
         text,
-        ..Fact::default()
+        ..LabelledRow::default()
     });
     Ok([
         Block::Heading("What it rests on".to_owned()),
-        Block::Facts(facts.collect()),
+        Block::LabelledRows(rows.collect()),
     ])
 }
 
@@ -184,13 +184,13 @@ pub(crate) fn unchecked_precincts(
     if names.is_empty() {
         return Ok(Vec::new());
     }
-    let facts = names.into_iter().map(|(label, names)| Fact {
+    let rows = names.into_iter().map(|(label, names)| LabelledRow {
         label: format!("{label}: {}", with_commas(&names.len())),
         text: names.join("; "),
-        ..Fact::default()
+        ..LabelledRow::default()
     });
     Ok(vec![
         Block::Heading("Precincts that are missing or not checked".to_owned()),
-        Block::Facts(facts.collect()),
+        Block::LabelledRows(rows.collect()),
     ])
 }

@@ -9,7 +9,7 @@ use pdf::statement::{Block, Column};
 use receipt::leaf::{Amendment, Earlier};
 use receipt::{Leaf, ShortCode};
 
-use crate::source::{Contest, Source, capitalised, ending_with_reason};
+use crate::source::{Contest, Source, capitalise, ending_with_reason};
 
 #[derive(Debug, Default)]
 pub(crate) struct History {
@@ -108,7 +108,7 @@ impl History {
             let phrases: Vec<_> = edits.map(|it| it.words(&source.night.rules)).collect();
             phrases.join("; ")
         } else if let Leaf::Roster(change) = leaf {
-            roster_change(source, &change.amendment)?
+            describe_roster_change(source, &change.amendment)?
         } else if let Leaf::Revoke(revoke) = leaf
             && revoke.earlier == Earlier::Doubt
         {
@@ -121,7 +121,7 @@ impl History {
         } else {
             return Ok(Vec::new());
         };
-        Ok(vec![capitalised(&event) + &ending_with_reason(leaf)])
+        Ok(vec![capitalise(&event) + &ending_with_reason(leaf)])
     }
 
     /// The words for the first close, or for an earlier certification. `rewinds` has the outcomes at that leaf.
@@ -146,7 +146,7 @@ impl History {
                 .filter(|it| it.winners != it.contest.ranking.winners());
             let consequence = match changed.map(|it| it.contest).collect::<Vec<_>>().as_slice() {
                 [] => "No outcome has changed".to_owned(),
-                contests => capitalised(&source.outcome_phrase(contests)) + " has changed since",
+                contests => capitalise(&source.outcome_phrase(contests)) + " has changed since",
             };
             self.predecessor_text = match view.revoked_certification()? {
                 Some(_) => format!(
@@ -211,7 +211,7 @@ fn describe_change(change: &UnitChange, unit_name: &str) -> String {
     }
 }
 
-fn roster_change(source: &Source<'_>, amendment: &Amendment) -> Result<String, Fault> {
+fn describe_roster_change(source: &Source<'_>, amendment: &Amendment) -> Result<String, Fault> {
     let unit_name = |id| {
         let name = source.view.unit(id)?.map(|it| source.unit_name(&it.unit));
         Ok::<_, Fault>(name.unwrap_or_default())

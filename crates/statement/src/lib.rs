@@ -3,7 +3,7 @@
 //! [`Extent`] finds the part of a log that a statement covers, and [`Document`] reads the state after that part. This
 //! crate uses no network, clock or file, so every copy of the log gives the same statement.
 
-mod contrary;
+mod differing_records;
 mod document;
 mod extent;
 mod first_page;

@@ -119,7 +119,7 @@ impl<'v> Source<'v> {
 }
 
 /// The same text with a capital first letter.
-pub(crate) fn capitalised(text: &str) -> String {
+pub(crate) fn capitalise(text: &str) -> String {
     let mut letters = text.chars();
     let first = letters.next().into_iter().flat_map(char::to_uppercase);
     first.chain(letters).collect()

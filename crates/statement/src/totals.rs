@@ -10,7 +10,7 @@ use caucus::{
 use export::{Figures, Summary, with_commas};
 use pdf::statement::{Block, Column};
 
-use crate::source::{Contest, Source, capitalised};
+use crate::source::{Contest, Source, capitalise};
 
 /// As many columns of numbers as fit beside a name.
 const MAX_COLUMNS: usize = 7;
@@ -52,7 +52,7 @@ impl<'r> Figure<'r> {
     }
 
     fn name(self) -> String {
-        capitalised(match self {
+        capitalise(match self {
             Self::Column(_, name) => name,
             Self::Result => "result",
             Self::Equivalents => "state delegate equivalents",
@@ -79,7 +79,7 @@ impl<'r> Figure<'r> {
 }
 
 /// The totals of one count, in the order of its ranking.
-pub(crate) fn overall(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> {
+pub(crate) fn contest_tables(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> {
     let Contest {
         summary, ranking, ..
     } = contest;
@@ -102,7 +102,7 @@ pub(crate) fn overall(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> 
     let mut blocks = vec![Block::Heading(heading.to_owned())];
     for figures in figures.chunks(MAX_COLUMNS) {
         let rows = lines.iter().map(|line| {
-            let remark = remark(contest, line);
+            let remark = outcome_label(contest, line);
             let numbers = figures.iter().map(|it| it.cell_text(rules, totals, line));
             let cells = once(line_name(line))
                 .chain(numbers)
@@ -112,14 +112,14 @@ pub(crate) fn overall(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> 
         let headings = figures.iter().map(|it| it.name()).chain([String::new()]);
         blocks.push(table(name_heading, headings, rows));
     }
-    let notes = notes(source, contest, totals);
-    blocks.push(Block::Note(caucus::with_full_stops(notes)));
-    blocks.extend(delegates(contest));
+    let notes = footnotes(source, contest, totals);
+    blocks.push(Block::SmallPrint(caucus::with_full_stops(notes)));
+    blocks.extend(delegate_section(contest));
     blocks
 }
 
 /// The table of the parts if there are several, and the rule. Empty in a count without delegates.
-fn delegates(contest: &Contest<'_>) -> Vec<Block> {
+fn delegate_section(contest: &Contest<'_>) -> Vec<Block> {
     let Some(rule) = contest.summary.rules().delegation() else {
         return Vec::new();
     };
@@ -127,7 +127,7 @@ fn delegates(contest: &Contest<'_>) -> Vec<Block> {
         Some(delegates) if rule.total() != rule.at_large => delegate_table(contest, &delegates),
         Some(_) | None => Vec::new(),
     };
-    blocks.push(Block::Note(format!(
+    blocks.push(Block::SmallPrint(format!(
         "{} The party's own rules decide who gets its delegates, and whether it has others than these.",
         rule.in_words()
     )));
@@ -162,7 +162,7 @@ fn delegate_table(contest: &Contest<'_>, delegates: &NationalDelegates) -> Vec<B
     split_tables("Delegates", &headings, &rows.collect::<Vec<_>>())
 }
 
-fn notes(source: &Source<'_>, contest: &Contest<'_>, totals: &[ResultRow]) -> Vec<String> {
+fn footnotes(source: &Source<'_>, contest: &Contest<'_>, totals: &[ResultRow]) -> Vec<String> {
     let (rules, progress) = (contest.summary.rules(), contest.summary.progress());
     let mut notes = Vec::new();
     if source.contests.len() > 1 {
@@ -192,7 +192,7 @@ fn notes(source: &Source<'_>, contest: &Contest<'_>, totals: &[ResultRow]) -> Ve
 }
 
 /// What the certified figures mean for a line.
-fn remark(contest: &Contest<'_>, line: &Line) -> &'static str {
+fn outcome_label(contest: &Contest<'_>, line: &Line) -> &'static str {
     let (announcement, winners) = (&contest.announcement, contest.ranking.winners());
     let is_in_favour = contest.ranking.in_favour() == Some(line);
     match announcement.passed.filter(|_| is_in_favour) {
@@ -211,7 +211,7 @@ fn remark(contest: &Contest<'_>, line: &Line) -> &'static str {
 }
 
 /// The tables by county and by precinct. The `marked_units` precincts have a contrary record.
-pub(crate) fn by_area(
+pub(crate) fn area_tables(
     source: &Source<'_>,
     lists_precincts: bool,
     marked_units: &BTreeSet<&UnitId>,
@@ -223,7 +223,7 @@ pub(crate) fn by_area(
         let roster = night.roster.part(&night.rules, contest.summary.rules());
         let counties = counties(&roster, &contest.summary);
         if is_large && counties.len() > 1 {
-            blocks.extend(tables("County", contest, &counties));
+            blocks.extend(place_tables("County", contest, &counties));
         }
         let units = night.units.iter().flatten();
         let units =
@@ -241,7 +241,7 @@ pub(crate) fn by_area(
         let precincts: Vec<NamedSums> = units.map(precinct).collect();
         if (lists_precincts || !is_large) && precincts.len() > 1 {
             has_marks |= !marked_units.is_empty();
-            blocks.extend(tables("Precinct", contest, &precincts));
+            blocks.extend(place_tables("Precinct", contest, &precincts));
         }
     }
     let note = has_marks
@@ -249,12 +249,12 @@ pub(crate) fn by_area(
     let advice = (is_large && !lists_precincts)
         .then_some("With --precincts, the command at the end also prints each precinct.");
     let notes = note.into_iter().chain(advice);
-    blocks.extend(notes.map(|it| Block::Note(it.to_owned())));
+    blocks.extend(notes.map(|it| Block::SmallPrint(it.to_owned())));
     blocks
 }
 
 /// A table for each figure of a caucus, or one for the result of a count, with a row for each place and the total.
-fn tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<Block> {
+fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<Block> {
     let (rules, lines) = (contest.summary.rules(), contest.ranking.lines());
     let statewide = contest.summary.results().map(|it| it.statewide.clone());
     let total = ("Total".to_owned(), statewide.unwrap_or_default());
@@ -355,7 +355,7 @@ fn table(
     numbers: impl Iterator<Item = String>,
     rows: impl Iterator<Item = (bool, Vec<String>)>,
 ) -> Block {
-    Block::Figures {
+    Block::TableWithBold {
         columns: once(Column::Text(name_heading.to_owned(), 2))
             .chain(numbers.map(Column::Numbers))
             .collect(),

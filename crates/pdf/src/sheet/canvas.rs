@@ -46,7 +46,7 @@ impl<'f> Canvas<'f> {
     }
 
     /// Draws white boxes to write in.
-    pub(super) fn boxes(&mut self, areas: impl IntoIterator<Item = Rect>) {
+    pub(super) fn draw_boxes(&mut self, areas: impl IntoIterator<Item = Rect>) {
         self.content.set_fill_gray(1.0).set_stroke_gray(GREY);
         self.add_rects(areas)
             .fill_nonzero_and_stroke()
@@ -54,7 +54,7 @@ impl<'f> Canvas<'f> {
     }
 
     /// Draws a dashed line around an area.
-    pub(super) fn cutting_line(&mut self, area: Rect) {
+    pub(super) fn draw_cutting_line(&mut self, area: Rect) {
         self.content
             .save_state()
             .set_stroke_gray(BLACK)
@@ -77,7 +77,7 @@ impl<'f> Canvas<'f> {
         let (size, lines) = fit_text(self.fonts, max_size, area, text);
         let mut top = area.y + (area.height - f32::from(len_u16(&lines)) * size * LEADING) / 2.0;
         for line in lines {
-            self.show(typeface, size, area.x, top + 0.93 * size, &line);
+            self.write_at(typeface, size, area.x, top + 0.93 * size, &line);
             top += size * LEADING;
         }
     }
@@ -89,12 +89,12 @@ impl<'f> Canvas<'f> {
         let x = area.x + (area.width - width * size) / 2.0;
         let y = area.y + area.height / 2.0 + 0.35 * size;
         self.content.set_fill_rgb(0.08, 0.16, 0.55);
-        self.show(Typeface::Plain, size, x, y, digits);
+        self.write_at(Typeface::Plain, size, x, y, digits);
         self.content.set_fill_gray(BLACK);
     }
 
     /// Covers most of an area with a slanted smear of ink.
-    pub(super) fn blot(&mut self, area: Rect) {
+    pub(super) fn draw_blot(&mut self, area: Rect) {
         let inner = area.inset(area.height / 2.0, area.height * 0.42);
         self.content
             .save_state()
@@ -107,7 +107,7 @@ impl<'f> Canvas<'f> {
             .restore_state();
     }
 
-    fn show(&mut self, typeface: Typeface, size: f32, x: f32, baseline: f32, text: &str) {
+    fn write_at(&mut self, typeface: Typeface, size: f32, x: f32, baseline: f32, text: &str) {
         self.fonts
             .write_text(&mut self.content, typeface, size, (x, -baseline), text);
     }

@@ -6,7 +6,7 @@ use super::canvas::{BLACK, Canvas};
 use super::layout::{Rect, len_u16};
 use super::rows::{Row, rows};
 use super::table::{PADDING, draw_number};
-use super::{SheetPage, method, words};
+use super::{SheetPage, voting_rules, words};
 use crate::fonts::Typeface;
 
 /// The shade behind a contest's name. It is darker than a stripe, and too light to be taken for a corner mark.
@@ -19,7 +19,8 @@ impl SheetPage<'_> {
         let mut is_striped = false;
         for (position, row) in (0..grid.first_row + grid.rows).zip(rows) {
             if let Row::Heading(_, contest) = row {
-                contest_name = words::printable(canvas.fonts, &contest.name, contest.id.as_str());
+                contest_name =
+                    words::printable_name(canvas.fonts, &contest.name, contest.id.as_str());
             }
             if position == grid.first_row {
                 let label = match row {
@@ -59,10 +60,10 @@ impl SheetPage<'_> {
     fn draw_contest_name(&self, canvas: &mut Canvas<'_>, row: Rect, rules: &Rules, name: &str) {
         canvas.fill(HEADING_SHADE, [row.inset(0.0, 0.5)]);
         let mut area = row.inset(PADDING, 0.0);
-        if let Some(lines) = method::rule_lines(self.rules, rules) {
+        if let Some(lines) = voting_rules::rule_lines(self.rules, rules) {
             let (left, right) = area.split_left(area.width / 2.0);
             let lines = lines
-                .map(|line| words::printable(canvas.fonts, &line, ""))
+                .map(|line| words::printable_name(canvas.fonts, &line, ""))
                 .join("\n");
             canvas.text(Typeface::Plain, 8.0, right, &lines);
             area = left;

@@ -18,7 +18,7 @@ pub(super) const MARK_SIDE: f32 = 18.0;
 /// The dark part of the code. 16 points around it stay white.
 pub(super) const QR_AREA: Rect = Rect::new(376.0, 0.0, 116.0, 116.0);
 
-/// Figures and notes lie between these lines.
+/// Figures and footnotes lie between these lines.
 const BODY_TOP: u16 = 136;
 pub(super) const BODY_BOTTOM: u16 = 584;
 
@@ -31,8 +31,8 @@ const ROOM_PITCH: u16 = 28;
 /// The height of the line for a game of chance.
 pub(super) const CHANCE_HEIGHT: u16 = 28;
 
-/// The greatest height of the notes. It leaves room for a row, the spare row and the totals.
-pub(super) const MAX_NOTES_HEIGHT: u16 = 250;
+/// The greatest height of the footnotes. It leaves room for a row, the spare row and the totals.
+pub(super) const MAX_FOOTNOTES_HEIGHT: u16 = 250;
 
 /// Rows are 6 to 11 mm high. People cannot write in lower ones.
 const MIN_ROW_HEIGHT: u16 = 18;
@@ -64,7 +64,7 @@ impl Rect {
     }
 
     /// A strip as wide as the sheet.
-    pub(super) fn strip(y: u16, height: u16) -> Self {
+    pub(super) fn full_width(y: u16, height: u16) -> Self {
         Self::new(0.0, y.into(), WIDTH.into(), height.into())
     }
 
@@ -123,11 +123,11 @@ impl Grid {
     /// The row with the columns' names.
     pub(super) fn header(self) -> Rect {
         let height = header_height(self.width);
-        Rect::strip(self.top - height, height)
+        Rect::full_width(self.top - height, height)
     }
 
     pub(super) fn row(self, row: u16) -> Rect {
-        Rect::strip(self.top + row * self.pitch, self.pitch)
+        Rect::full_width(self.top + row * self.pitch, self.pitch)
     }
 
     /// The part of a row that has its name.
@@ -143,7 +143,7 @@ impl Grid {
     /// The space under the totals of the last page.
     pub(super) fn below_totals(self) -> Rect {
         let top = self.top + (self.rows + self.closing_rows) * self.pitch;
-        Rect::strip(top, BODY_BOTTOM.saturating_sub(top))
+        Rect::full_width(top, BODY_BOTTOM.saturating_sub(top))
     }
 }
 
@@ -154,8 +154,8 @@ pub(super) fn room_cell(index: u16) -> Rect {
 }
 
 /// Breaks the table into as few pages as possible, and then makes its rows as high as possible.
-pub(super) fn grids(rules: &Rules, notes_height: u16) -> Vec<Grid> {
-    let foot_height = notes_height + rules.award().map_or(0, |_| CHANCE_HEIGHT);
+pub(super) fn grids(rules: &Rules, footnotes_height: u16) -> Vec<Grid> {
+    let foot_height = footnotes_height + rules.award().map_or(0, |_| CHANCE_HEIGHT);
     let rows = rows(rules);
     let choices = (MIN_ROW_HEIGHT..=MAX_ROW_HEIGHT)
         .rev()
@@ -215,7 +215,7 @@ const _: () = assert!(
         + 4
         + header_height(0)
         + (1 + CLOSING_ROWS) * MAX_ROW_HEIGHT
-        + MAX_NOTES_HEIGHT
+        + MAX_FOOTNOTES_HEIGHT
         + CHANCE_HEIGHT
         <= BODY_BOTTOM
 );

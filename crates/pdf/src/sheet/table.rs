@@ -48,7 +48,7 @@ impl SheetPage<'_> {
         if is_striped {
             canvas.fill(STRIPE_SHADE, [row]);
         }
-        let name = words::printable(canvas.fonts, name, id.as_str());
+        let name = words::printable_name(canvas.fonts, name, id.as_str());
         let name_area = grid.name_cell(row).inset(PADDING, 0.0);
         canvas.text(Typeface::Plain, 12.0, name_area, &name);
         self.draw_cells(canvas, row, |column| self.figure(column, Some(id)));
@@ -67,7 +67,7 @@ impl SheetPage<'_> {
     ) {
         if self.is_blotted(column, Some(row)) {
             let width = MAX_BOX_WIDTH * f32::from(self.box_count(column)) + 2.0 * PADDING;
-            canvas.blot(cell.split_left(width.min(cell.width)).0);
+            canvas.draw_blot(cell.split_left(width.min(cell.width)).0);
         }
     }
 
@@ -183,14 +183,14 @@ pub(super) fn draw_number(canvas: &mut Canvas<'_>, cell: Rect, digits: u16, figu
     let inner = cell.inset(PADDING, if cell.height < 24.0 { 1.5 } else { 3.0 });
     let width = (inner.width / f32::from(digits)).floor().min(MAX_BOX_WIDTH);
     if width < MIN_BOX_WIDTH {
-        canvas.boxes([inner]);
+        canvas.draw_boxes([inner]);
         if !figure.is_empty() {
             canvas.write_digits(inner, &figure);
         }
         return;
     }
     let (boxes, _) = inner.split_left(width * f32::from(digits));
-    canvas.boxes(boxes.columns(digits));
+    canvas.draw_boxes(boxes.columns(digits));
     for (area, digit) in boxes.columns(digits).rev().zip(figure.chars().rev()) {
         canvas.write_digits(area, &digit.to_string());
     }

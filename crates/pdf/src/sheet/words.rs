@@ -5,7 +5,7 @@ use caucus::{
     ViabilityRule, Weight,
 };
 
-use super::method;
+use super::voting_rules;
 use crate::fonts::Fonts;
 
 pub(super) const HOW_TO_FILL: &str = "\
@@ -77,7 +77,7 @@ const COLUMNS: [[&str; 2]; 19] = [
 ];
 
 /// A name as the fonts can show it. If they lack letters, the id says who is meant.
-pub(super) fn printable(fonts: &Fonts, name: &str, id: &str) -> String {
+pub(super) fn printable_name(fonts: &Fonts, name: &str, id: &str) -> String {
     let missing = fonts.missing_letters(name);
     if missing.is_empty() {
         return name.to_owned();
@@ -91,10 +91,10 @@ pub(super) fn column_names(fonts: &Fonts, column: &Column) -> [String; 2] {
         .into_iter()
         .find(|[english, _]| english.eq_ignore_ascii_case(&column.name));
     let names = known.unwrap_or([column.name.as_str(); 2]);
-    names.map(|name| printable(fonts, name, column.id.as_str()))
+    names.map(|name| printable_name(fonts, name, column.id.as_str()))
 }
 
-pub(super) const fn chance(chance: Chance) -> &'static str {
+pub(super) const fn chance_label(chance: Chance) -> &'static str {
     match chance {
         Chance::Coin => "coin\nmoneda",
         Chance::Straws => "straws\npajitas",
@@ -103,34 +103,37 @@ pub(super) const fn chance(chance: Chance) -> &'static str {
 }
 
 /// The sentences under the table: the sums that must agree, and what a group needs for a delegate.
-pub(super) fn notes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Vec<String> {
+pub(super) fn footnotes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Vec<String> {
     let form = rules.form();
     let required = form
         .checks()
         .iter()
         .filter(|check| check.weight == Weight::Must);
-    let mut notes: Vec<String> = required
+    let mut footnotes: Vec<String> = required
         .flat_map(|check| check_sentences(fonts, rules, check))
         .collect();
     if rules.award().is_none() {
-        if rules.parts().all(|it| method::is_exception(rules, it)) {
-            notes.clear();
+        if rules
+            .parts()
+            .all(|it| voting_rules::is_exception(rules, it))
+        {
+            footnotes.clear();
         }
-        let exceptions = method::exceptions(rules)
+        let exceptions = voting_rules::exceptions(rules)
             .into_iter()
             .filter(|_| !form.checks().is_empty());
-        notes.splice(..0, exceptions.map(str::to_owned));
-        let lines = method::rule_lines(rules, rules).into_iter().flatten();
-        notes.splice(..0, lines.map(|line| printable(fonts, &line, "")));
-        return notes;
+        footnotes.splice(..0, exceptions.map(str::to_owned));
+        let lines = voting_rules::rule_lines(rules, rules).into_iter().flatten();
+        footnotes.splice(..0, lines.map(|line| printable_name(fonts, &line, "")));
+        return footnotes;
     }
     if let Some(delegates) = unit.and_then(Unit::size).and_then(Delegates::new) {
-        notes.extend(viability_note(rules, delegates));
+        footnotes.extend(viability_note(rules, delegates));
     } else {
-        notes.extend(unit.map(|_| satellite_delegates(rules)));
-        notes.extend(viability_ranges(rules));
+        footnotes.extend(unit.map(|_| satellite_delegates(rules)));
+        footnotes.extend(viability_ranges(rules));
     }
-    notes
+    footnotes
 }
 
 fn check_sentences(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
@@ -157,7 +160,10 @@ fn check_sentences(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
     let (left, right) = (describe_sum(&check.left), describe_sum(&check.right));
     let opening = if is_for_each {
         ("Check in each row", "Compruebe en cada fila")
-    } else if rules.parts().any(|it| method::is_exception(rules, it)) {
+    } else if rules
+        .parts()
+        .any(|it| voting_rules::is_exception(rules, it))
+    {
         (
             "Check in each other contest",
             "Compruebe en cada otra contienda",

@@ -1,6 +1,6 @@
 //! Breaks the blocks of a statement into lines and pages.
 
-use super::{Block, Column, Fact};
+use super::{Block, Column, LabelledRow};
 use crate::Paper;
 use crate::fonts::{Fonts, Typeface};
 use crate::page::{MARGIN, text_width, wrap_lines};
@@ -11,8 +11,8 @@ const TEXT: Style = Style::new(Typeface::Plain, 10.0);
 const HEADER: Style = Style::new(Typeface::Bold, 8.5);
 const CELL: Style = Style::new(Typeface::Plain, 8.5);
 const OUTCOME: Style = Style::new(Typeface::Bold, 11.5);
-const FACT: Style = Style::new(Typeface::Plain, 9.0);
-const NOTE: Style = Style::new(Typeface::Plain, 7.5);
+const LABELLED: Style = Style::new(Typeface::Plain, 9.0);
+const SMALL_PRINT: Style = Style::new(Typeface::Plain, 7.5);
 
 /// The side of the code beside the signatures: 25 mm.
 pub(super) const QR_SIDE: f32 = 70.0;
@@ -23,14 +23,14 @@ const WRITING_HEIGHT: f32 = 24.0;
 /// Space between columns, and below a paragraph.
 const GAP: f32 = 6.0;
 
-/// Space between a row's last line and the rule below it.
+/// Space between a row's last line and the divider below it.
 const PADDING: f32 = 4.0;
 
 /// Space that a heading needs below it: a sentence, a table's header and a row.
 const HEADING_SPACE: f32 = 100.0;
 
 /// A row that is higher may continue on the next page.
-const MAX_UNBROKEN: f32 = 250.0;
+const MAX_UNBROKEN_HEIGHT: f32 = 250.0;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Style {
@@ -43,7 +43,7 @@ pub(super) struct Style {
 pub(super) enum Element {
     /// A text, and its distance from the left edge.
     Text(Style, f32, String),
-    Rule {
+    Divider {
         x: f32,
         width: f32,
     },
@@ -82,7 +82,7 @@ impl Layout {
                 Block::Title(text) => {
                     layout.next_heading = None;
                     if index > 0 {
-                        layout.make_room(height);
+                        layout.ensure_space(height);
                     }
                     layout.paragraph(TITLE, MARGIN, text);
                 }
@@ -91,24 +91,25 @@ impl Layout {
                     layout.y -= GAP;
                     // People must see what they sign.
                     let is_signed = matches!(blocks.get(index + 2), Some(Block::Signatures { .. }));
-                    layout.make_room(HEADING_SPACE + if is_signed { WRITING_HEIGHT } else { 0.0 });
+                    layout
+                        .ensure_space(HEADING_SPACE + if is_signed { WRITING_HEIGHT } else { 0.0 });
                     layout.paragraph(HEADING, MARGIN, text);
                     layout.next_heading = Some(format!("{text} (continued)"));
                 }
                 Block::Paragraph(text) => layout.paragraph(TEXT, MARGIN, text),
-                Block::Note(text) => layout.paragraph(NOTE, MARGIN, text),
+                Block::SmallPrint(text) => layout.paragraph(SMALL_PRINT, MARGIN, text),
                 Block::PageBreak => {
                     layout.next_heading = None;
-                    layout.make_room(height);
+                    layout.ensure_space(height);
                 }
-                Block::Facts(facts) => layout.facts(facts),
+                Block::LabelledRows(rows) => layout.labelled_rows(rows),
                 Block::Table { columns, rows } => {
                     layout.table(columns, rows.iter().map(|it| (false, it)));
                 }
-                Block::Figures { columns, rows } => {
+                Block::TableWithBold { columns, rows } => {
                     layout.table(columns, rows.iter().map(|(is_bold, it)| (*is_bold, it)));
                 }
-                Block::Signatures { code, signers } => layout.signatures(code, signers),
+                Block::Signatures { qr_text, signers } => layout.signatures(qr_text, signers),
             }
         }
         layout.full_pages.push(layout.page);
@@ -116,7 +117,7 @@ impl Layout {
     }
 
     /// Begins a new page if this one has too little space left, and returns whether it did.
-    fn make_room(&mut self, height: f32) -> bool {
+    fn ensure_space(&mut self, height: f32) -> bool {
         let is_full = self.y - height < MARGIN;
         if is_full {
             self.full_pages.push(std::mem::take(&mut self.page));
@@ -130,54 +131,63 @@ impl Layout {
     }
 
     fn paragraph(&mut self, style: Style, x: f32, text: &str) {
-        for text in self.lines(style, MARGIN + self.width - x, text) {
-            self.make_room(style.height());
+        for text in self.wrap(style, MARGIN + self.width - x, text) {
+            self.ensure_space(style.height());
             self.write_text(style, x, text);
         }
         self.y -= GAP;
     }
 
-    /// A fact stays on one page, unless it is too high for that.
-    fn facts(&mut self, facts: &[Fact]) {
+    /// A row stays on one page, unless it is too high for that.
+    fn labelled_rows(&mut self, rows: &[LabelledRow]) {
         let (label_width, body_width) = (self.width * 0.27, self.width * 0.73);
         let styled = |layout: &Self, width, parts: [(Style, &String); 2]| -> Vec<(Style, String)> {
             let lines = |(style, text): (Style, &String)| {
-                let lines = layout.lines(style, width, text);
+                let lines = layout.wrap(style, width, text);
                 lines.into_iter().map(move |it| (style, it))
             };
             parts.into_iter().flat_map(lines).collect()
         };
-        for fact in facts {
-            let label = [(FACT, &fact.label), (NOTE, &fact.note)];
-            let body = [(OUTCOME, &fact.title), (FACT, &fact.text)];
+        for row in rows {
+            let label = [(LABELLED, &row.label), (SMALL_PRINT, &row.caption)];
+            let body = [(OUTCOME, &row.title), (LABELLED, &row.text)];
             let left = styled(self, label_width - GAP, label);
             let right = styled(self, body_width, body);
             let [left_height, right_height] =
                 [&left, &right].map(|lines| lines.iter().map(|it| it.0.height()).sum::<f32>());
-            let blank = if fact.blank.is_empty() {
+            let prompt_height = if row.handwriting_prompt.is_empty() {
                 0.0
             } else {
-                WRITING_HEIGHT + NOTE.height()
+                WRITING_HEIGHT + SMALL_PRINT.height()
             };
-            self.make_room(left_height.max(right_height + blank).min(MAX_UNBROKEN) + 2.0 * PADDING);
+            self.ensure_space(
+                left_height
+                    .max(right_height + prompt_height)
+                    .min(MAX_UNBROKEN_HEIGHT)
+                    + 2.0 * PADDING,
+            );
             let (top, page) = (self.y, self.full_pages.len());
             for (style, text) in left {
                 self.write_text(style, MARGIN, text);
             }
             let bottom = std::mem::replace(&mut self.y, top);
             for (style, text) in right {
-                self.make_room(style.height() + blank + PADDING);
+                self.ensure_space(style.height() + prompt_height + PADDING);
                 self.write_text(style, MARGIN + label_width, text);
             }
-            if !fact.blank.is_empty() {
+            if !row.handwriting_prompt.is_empty() {
                 self.y -= WRITING_HEIGHT - PADDING;
-                self.rule(MARGIN + label_width);
-                self.write_text(NOTE, MARGIN + label_width, fact.blank.clone());
+                self.divider(MARGIN + label_width);
+                self.write_text(
+                    SMALL_PRINT,
+                    MARGIN + label_width,
+                    row.handwriting_prompt.clone(),
+                );
             }
             if page == self.full_pages.len() {
                 self.y = self.y.min(bottom);
             }
-            self.rule(MARGIN);
+            self.divider(MARGIN);
         }
         self.y -= GAP;
     }
@@ -191,16 +201,16 @@ impl Layout {
         for (index, (is_bold, row)) in rows.enumerate() {
             let lines = self.row(if is_bold { HEADER } else { CELL }, columns, row.iter());
             let height: f32 = lines.iter().chain(&header).map(|_| CELL.height()).sum();
-            if self.make_room(height.min(MAX_UNBROKEN) + 2.0 * PADDING) || index == 0 {
+            if self.ensure_space(height.min(MAX_UNBROKEN_HEIGHT) + 2.0 * PADDING) || index == 0 {
                 self.header(&header);
             }
             for line in lines {
-                if self.make_room(CELL.height() + PADDING) {
+                if self.ensure_space(CELL.height() + PADDING) {
                     self.header(&header);
                 }
                 self.write(CELL, line);
             }
-            self.rule(MARGIN);
+            self.divider(MARGIN);
         }
         self.y -= GAP;
     }
@@ -209,7 +219,7 @@ impl Layout {
         for line in lines {
             self.write(HEADER, line.clone());
         }
-        self.rule(MARGIN);
+        self.divider(MARGIN);
     }
 
     fn row<'c>(
@@ -218,11 +228,11 @@ impl Layout {
         columns: &[Column],
         cells: impl Iterator<Item = &'c String>,
     ) -> Vec<Line> {
-        let share = (self.width + GAP) / columns.iter().map(Column::shares).sum::<f32>();
+        let share = (self.width + GAP) / columns.iter().map(Column::relative_width).sum::<f32>();
         let (mut lines, mut left) = (Vec::<Line>::new(), MARGIN);
         for (column, cell) in columns.iter().zip(cells) {
-            let width = share * column.shares() - GAP;
-            let texts = self.lines(style, width, cell);
+            let width = share * column.relative_width() - GAP;
+            let texts = self.wrap(style, width, cell);
             lines.resize(lines.len().max(texts.len()), Line::new());
             for (line, text) in lines.iter_mut().zip(texts) {
                 let indent = match column {
@@ -248,11 +258,11 @@ impl Layout {
         width.unwrap_or_else(|| text_width(&self.fonts, text))
     }
 
-    fn signatures(&mut self, code: &str, signers: &[String]) {
+    fn signatures(&mut self, qr_text: &str, signers: &[String]) {
         const QUIET_ZONE: f32 = 12.0;
-        self.make_room(QR_SIDE + QUIET_ZONE);
+        self.ensure_space(QR_SIDE + QUIET_ZONE);
         self.y -= QUIET_ZONE - GAP;
-        self.page.push((self.y, Element::Qr(code.to_owned())));
+        self.page.push((self.y, Element::Qr(qr_text.to_owned())));
         let mut bottom = self.y - QR_SIDE - QUIET_ZONE;
         let left = MARGIN + QR_SIDE + 2.0 * QUIET_ZONE;
         let width = (MARGIN + self.width - left - 2.0 * QUIET_ZONE) / 2.0;
@@ -261,9 +271,9 @@ impl Layout {
             let line = self.y - 1.5 * WRITING_HEIGHT;
             for (x, signer) in [left, right].into_iter().zip(pair) {
                 self.y = line;
-                self.page.push((line, Element::Rule { x, width }));
-                for text in self.lines(NOTE, width, signer) {
-                    self.write_text(NOTE, x, text);
+                self.page.push((line, Element::Divider { x, width }));
+                for text in self.wrap(SMALL_PRINT, width, signer) {
+                    self.write_text(SMALL_PRINT, x, text);
                 }
                 bottom = bottom.min(self.y);
             }
@@ -281,14 +291,14 @@ impl Layout {
             .extend(line.into_iter().map(|element| (self.y, element)));
     }
 
-    fn rule(&mut self, x: f32) {
+    fn divider(&mut self, x: f32) {
         self.y -= PADDING;
         let width = MARGIN + self.width - x;
-        self.page.push((self.y, Element::Rule { x, width }));
+        self.page.push((self.y, Element::Divider { x, width }));
     }
 
     /// Breaks a text between words, and inside words that are longer than a line.
-    fn lines(&self, style: Style, width: f32, text: &str) -> Vec<String> {
+    fn wrap(&self, style: Style, width: f32, text: &str) -> Vec<String> {
         let width = width / style.size;
         let paragraphs = text.lines().map(|line| self.printable(line));
         let mut lines = Vec::new();
@@ -332,7 +342,7 @@ impl Column {
         }
     }
 
-    fn shares(&self) -> f32 {
+    fn relative_width(&self) -> f32 {
         match self {
             Self::Text(_, shares) => f32::from(*shares),
             Self::Numbers(_) => 1.0,

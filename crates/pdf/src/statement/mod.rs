@@ -30,13 +30,13 @@ pub enum Block {
     /// A paragraph.
     Paragraph(String),
     /// A paragraph in small type.
-    Note(String),
+    SmallPrint(String),
     /// The next block begins a page.
     PageBreak,
     /// Labels, each beside its text.
-    Facts(Vec<Fact>),
+    LabelledRows(Vec<LabelledRow>),
     /// As [`Block::Table`], with the rows that are marked `true` in bold.
-    Figures {
+    TableWithBold {
         /// The columns, from the left.
         columns: Vec<Column>,
         /// The rows.
@@ -52,25 +52,25 @@ pub enum Block {
     /// A code to scan, and beside it lines to sign on.
     Signatures {
         /// The content of the code.
-        code: String,
+        qr_text: String,
         /// The name under each line.
         signers: Vec<String>,
     },
 }
 
-/// One row of [`Block::Facts`]. Empty parts take no room.
+/// One row of [`Block::LabelledRows`]. Empty parts take no room.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Fact {
+pub struct LabelledRow {
     /// What it is about.
     pub label: String,
     /// Small text under the label.
-    pub note: String,
+    pub caption: String,
     /// Bold text beside the label.
     pub title: String,
     /// The text under the title.
     pub text: String,
     /// The caption of a line to write on.
-    pub blank: String,
+    pub handwriting_prompt: String,
 }
 
 /// A column of a table, with its heading.
@@ -124,7 +124,7 @@ impl PageContent for NumberedPage<'_> {
                 Element::Text(style, x, text) => {
                     page.write_inline(style.typeface, style.size, *x, text);
                 }
-                Element::Rule { x, width } => page.draw_rule(*x, *width),
+                Element::Divider { x, width } => page.draw_divider(*x, *width),
                 Element::Qr(text) => page.draw_qr(text, layout::QR_SIDE)?,
             }
         }

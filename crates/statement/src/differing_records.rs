@@ -9,38 +9,38 @@ use pdf::statement::{Block, Column};
 use receipt::Leaf;
 use receipt::leaf::{Decision, LeafKind};
 
-use crate::source::{Contest, Source, capitalised, ending_with_reason};
+use crate::source::{Contest, Source, capitalise, ending_with_reason};
 
 /// How many cells of a record are printed.
 const MAX_CELLS: usize = 8;
 
 #[derive(Debug)]
-pub(crate) struct ContraryRecords {
+pub(crate) struct DifferingRecords {
     /// Each with the places of the contests whose outcome it alone would change.
     records: Vec<(ContraryRecord, BTreeSet<usize>)>,
     /// The contests whose outcome the unsettled records would change, alone or together.
-    unsettled_impact: BTreeSet<usize>,
+    changed_by_unsettled: BTreeSet<usize>,
     /// The same for all records.
-    total_impact: BTreeSet<usize>,
+    changed_by_any: BTreeSet<usize>,
 }
 
-impl ContraryRecords {
+impl DifferingRecords {
     pub(crate) fn read(source: &Source<'_>) -> Result<Self, Fault> {
         let contrary = source.view.contrary_records()?;
-        let mut unsettled_impact =
+        let mut changed_by_unsettled =
             changed_contests(source, contrary.iter().filter(|it| it.settled_by.is_none()))?;
-        let (mut total_impact, mut records) =
+        let (mut changed_by_any, mut records) =
             (changed_contests(source, contrary.iter())?, Vec::new());
         for record in contrary {
             let changed = changed_contests(source, std::iter::once(&record))?;
-            unsettled_impact.extend(changed.iter().filter(|_| record.settled_by.is_none()));
-            total_impact.extend(&changed);
+            changed_by_unsettled.extend(changed.iter().filter(|_| record.settled_by.is_none()));
+            changed_by_any.extend(&changed);
             records.push((record, changed));
         }
         Ok(Self {
             records,
-            unsettled_impact,
-            total_impact,
+            changed_by_unsettled,
+            changed_by_any,
         })
     }
 
@@ -63,11 +63,11 @@ impl ContraryRecords {
             0 => "Each was corrected or overruled".to_owned(),
             count => counted_as(with_commas(&count), "is", "are") + " not settled",
         };
-        let consequence = if !self.unsettled_impact.is_empty() {
-            let outcome = outcome_phrase(source, &self.unsettled_impact);
+        let consequence = if !self.changed_by_unsettled.is_empty() {
+            let outcome = outcome_phrase(source, &self.changed_by_unsettled);
             format!("If the unsettled figures are right, {outcome} is different")
-        } else if !self.total_impact.is_empty() {
-            let outcome = outcome_phrase(source, &self.total_impact);
+        } else if !self.changed_by_any.is_empty() {
+            let outcome = outcome_phrase(source, &self.changed_by_any);
             format!("Figures that were corrected or overruled would have changed {outcome}")
         } else {
             "No outcome above would change if those figures were right".to_owned()
@@ -81,18 +81,18 @@ impl ContraryRecords {
         let mut rows = Vec::new();
         for (record, changed) in &self.records {
             let mut settled = match record.settled_by {
-                Some(leaf) => settlement(source, leaf)?,
+                Some(leaf) => describe_settlement(source, leaf)?,
                 None => format!("NOT SETTLED. {}", unsettled_text(source, record)?),
             };
             if !changed.is_empty() {
                 let outcome = outcome_phrase(source, changed);
                 settled = format!("{settled}\nIts figures would change {outcome}.");
             }
-            let kind = capitalised(&record.kind.to_string());
+            let kind = capitalise(&record.kind.to_string());
             rows.push(vec![
                 source.unit_name(&record.unit),
                 format!("{kind}, entry {}", record.leaf),
-                cells(&source.night.rules, record),
+                describe_cells(&source.night.rules, record),
                 settled,
             ]);
         }
@@ -147,7 +147,7 @@ fn outcome_phrase(source: &Source<'_>, indices: &BTreeSet<usize>) -> String {
 }
 
 /// The differing cells, in the order of the paper.
-fn cells(rules: &Rules, record: &ContraryRecord) -> String {
+fn describe_cells(rules: &Rules, record: &ContraryRecord) -> String {
     let stated: BTreeMap<&Cell, u64> = record.cells.iter().map(|(cell, it)| (cell, *it)).collect();
     let lines = rules.of_unit(&record.unit).cells().filter_map(|cell| {
         let claimed = with_commas(stated.get(&cell)?);
@@ -196,7 +196,7 @@ fn unsettled_text(source: &Source<'_>, record: &ContraryRecord) -> Result<String
 }
 
 /// Who has signed a leaf that settles a record, when, and why.
-fn settlement(source: &Source<'_>, index: LeafIndex) -> Result<String, Fault> {
+fn describe_settlement(source: &Source<'_>, index: LeafIndex) -> Result<String, Fault> {
     let leaf = source.leaf(index)?;
     let act = match (&leaf, leaf.kind()) {
         (Leaf::Review(it), _) if it.decision == Decision::Accept => {

@@ -1,13 +1,13 @@
-//! The parts of a sheet above and below its figures: the heading, the notes, the receipt's code, the signatures
+//! The parts of a sheet above and below its figures: the heading, the footnotes, the receipt's code, the signatures
 //! and the stub.
 
 use caucus::{AwardRules, Kind, Unit};
 
 use super::canvas::{Canvas, GREY, fit_text};
 use super::layout::{
-    BODY_BOTTOM, CHANCE_HEIGHT, MAX_NOTES_HEIGHT, QR_AREA, Rect, SIGNATURES_TOP, WIDTH, len_u16,
+    BODY_BOTTOM, CHANCE_HEIGHT, MAX_FOOTNOTES_HEIGHT, QR_AREA, Rect, SIGNATURES_TOP, WIDTH, len_u16,
 };
-use super::words::{self, printable};
+use super::words::{self, printable_name};
 use super::{SheetPage, banner};
 use crate::fonts::{Fonts, Typeface};
 
@@ -22,14 +22,14 @@ const RECEIPT_CHUNKS: [u16; 5] = [4, 4, 4, 4, 2];
 
 const STUB_WIDTH: f32 = 284.0;
 
-/// The height that the notes take.
-pub(super) fn notes_height(fonts: &Fonts, notes: &[String]) -> u16 {
-    let area = Rect::strip(0, u16::MAX);
-    let (_, lines) = fit_text(fonts, SMALL_TYPE, area, &notes.join("\n"));
+/// The height that the footnotes take.
+pub(super) fn footnotes_height(fonts: &Fonts, footnotes: &[String]) -> u16 {
+    let area = Rect::full_width(0, u16::MAX);
+    let (_, lines) = fit_text(fonts, SMALL_TYPE, area, &footnotes.join("\n"));
     len_u16(&lines)
         .saturating_add(1)
         .saturating_mul(10)
-        .min(MAX_NOTES_HEIGHT)
+        .min(MAX_FOOTNOTES_HEIGHT)
 }
 
 impl SheetPage<'_> {
@@ -47,7 +47,7 @@ impl SheetPage<'_> {
             canvas.text(Typeface::Plain, 9.0, next_to_mark(9.0, 12.0), &subtitle);
         }
         let election_id = self.election.id().as_str();
-        let title = printable(canvas.fonts, self.rules.title(), election_id);
+        let title = printable_name(canvas.fonts, self.rules.title(), election_id);
         canvas.text(Typeface::Plain, 12.0, heading_line(23.0, 19.0), &title);
         if let Some(unit) = self.sheet.unit {
             self.draw_unit(canvas, unit);
@@ -75,7 +75,7 @@ impl SheetPage<'_> {
     }
 
     fn draw_unit(&self, canvas: &mut Canvas<'_>, unit: &Unit) {
-        let name = printable(canvas.fonts, &unit.name, unit.id.as_str());
+        let name = printable_name(canvas.fonts, &unit.name, unit.id.as_str());
         canvas.text(Typeface::Bold, 22.0, heading_line(42.0, 29.0), &name);
         let (label, area_name) = match &unit.kind {
             Kind::Precinct { .. } => ("County / Condado", self.sheet.county.map(|it| &it.name)),
@@ -84,18 +84,23 @@ impl SheetPage<'_> {
                 self.rules.pool(pool).map(|it| &it.name),
             ),
         };
-        let area_name = area_name.map(|name| printable(canvas.fonts, name, unit.kind.area()));
+        let area_name = area_name.map(|name| printable_name(canvas.fonts, name, unit.kind.area()));
         let area = area_name.map(|name| format!("{label}: {name}   ·   "));
         let location = format!("{}ID: {}", area.unwrap_or_default(), unit.id);
         canvas.text(Typeface::Plain, 11.0, heading_line(71.0, 18.0), &location);
     }
 
     pub(super) fn draw_foot(&self, canvas: &mut Canvas<'_>) {
-        let last_line = Rect::strip(BODY_BOTTOM + 6, 24);
+        let last_line = Rect::full_width(BODY_BOTTOM + 6, 24);
         if self.grid.is_last() {
-            let height = notes_height(canvas.fonts, &self.notes);
-            let (notes, rest) = self.grid.below_totals().split_top(height.into());
-            canvas.text(Typeface::Plain, SMALL_TYPE, notes, &self.notes.join("\n"));
+            let height = footnotes_height(canvas.fonts, &self.footnotes);
+            let (footnotes, rest) = self.grid.below_totals().split_top(height.into());
+            canvas.text(
+                Typeface::Plain,
+                SMALL_TYPE,
+                footnotes,
+                &self.footnotes.join("\n"),
+            );
             if let Some(award) = self.rules.award() {
                 let (line, _) = rest.split_top(CHANCE_HEIGHT.into());
                 draw_tiebreak(canvas, line.inset(0.0, 2.0), award);
@@ -117,7 +122,7 @@ impl SheetPage<'_> {
 
     /// The stub lies between the lower marks, so that a sheet without it can still be photographed.
     fn draw_stub(&self, canvas: &mut Canvas<'_>, area: Rect) {
-        canvas.cutting_line(area);
+        canvas.draw_cutting_line(area);
         let (advice, rest) = area.inset(5.0, 2.0).split_top(22.0);
         let (address, code) = rest.split_top(14.0);
         canvas.text(Typeface::Plain, SMALL_TYPE, advice, words::STUB);
@@ -155,8 +160,13 @@ fn draw_tiebreak(canvas: &mut Canvas<'_>, area: Rect, award: &AwardRules) {
     draw_field(canvas, winner_field, 40.0, "It fell on\nLe tocó a");
     for (game_area, chance) in games.columns(2).zip(award.chances()) {
         let (tick, name) = game_area.split_left(16.0);
-        canvas.boxes([tick.inset(3.0, 7.0)]);
-        canvas.text(Typeface::Plain, SMALL_TYPE, name, words::chance(*chance));
+        canvas.draw_boxes([tick.inset(3.0, 7.0)]);
+        canvas.text(
+            Typeface::Plain,
+            SMALL_TYPE,
+            name,
+            words::chance_label(*chance),
+        );
     }
 }
 
@@ -173,13 +183,13 @@ fn draw_code_boxes(canvas: &mut Canvas<'_>, mut rest: Rect, width: f32, gap: f32
         let chunk;
         (chunk, rest) = rest.split_left(width * f32::from(symbols));
         rest = rest.split_left(gap).1;
-        canvas.boxes(chunk.columns(symbols));
+        canvas.draw_boxes(chunk.columns(symbols));
     }
 }
 
 fn draw_signatures(canvas: &mut Canvas<'_>, areas: impl Iterator<Item = Rect>) {
     for (area, label) in areas.zip(words::SIGNERS) {
-        canvas.boxes([area]);
+        canvas.draw_boxes([area]);
         let height = if label.contains('\n') { 20.0 } else { 10.0 };
         let (label_area, _) = area.inset(4.0, 2.0).split_top(height);
         canvas.text(Typeface::Plain, 7.5, label_area, label);

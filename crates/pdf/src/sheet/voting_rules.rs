@@ -26,7 +26,7 @@ pub(super) fn is_exception(sheet_rules: &Rules, contest: &Rules) -> bool {
 
 /// The exceptions from the check of the totals.
 pub(super) fn exceptions(sheet_rules: &Rules) -> Vec<&'static str> {
-    let mut notes = Vec::new();
+    let mut footnotes = Vec::new();
     let contests = || sheet_rules.parts();
     let multi_mark = || contests().filter(|contest| contest.method().marks() > 1);
     let has_blanks = |contest: &Rules| {
@@ -34,29 +34,29 @@ pub(super) fn exceptions(sheet_rules: &Rules) -> Vec<&'static str> {
         room.iter().any(|it| it.id.as_str() == "rejected")
     };
     if multi_mark().any(has_blanks) {
-        notes.extend([
+        footnotes.extend([
             "Where a voter has several marks, the votes may exceed the ballots. Count only wholly blank or rejected ballots.",
             "Donde se marcan varios nombres, los votos pueden superar las boletas. Cuente solo boletas del todo en blanco o nulas.",
         ]);
     } else if multi_mark().next().is_some() {
-        notes.extend([
+        footnotes.extend([
             "Where a voter has several marks, the votes may exceed the ballots.",
             "Donde se marcan varios nombres, los votos pueden superar las boletas.",
         ]);
     }
     if contests().any(|contest| contest.omitted().is_some()) {
-        notes.extend([
+        footnotes.extend([
             "In a contest without a line for blank ballots, the votes may be fewer than the ballots cast.",
             "En una contienda sin línea para boletas en blanco, puede haber menos votos que boletas.",
         ]);
     }
     if contests().any(|contest| sheet_rules.splits(contest)) {
-        notes.extend([
+        footnotes.extend([
             "In a contest that only some voters have, count only their ballots. The sum may be below the ballots cast.",
             "En una contienda que solo algunos votantes tienen, cuente solo sus boletas. La suma puede ser menor.",
         ]);
     }
-    notes
+    footnotes
 }
 
 fn spanish_threshold(contest: &Rules, threshold: Needs) -> String {
