@@ -155,7 +155,7 @@ pub(crate) struct Core {
     chair_reads: Semaphore,
     started: Instant,
     gossip: Mutex<Gossip>,
-    observed: Mutex<Observations>,
+    observations: Mutex<Observations>,
     /// Whether a manifest of this node's own origin has been active. It never becomes false again.
     has_own_origin: AtomicBool,
     /// Whether the election is known to have no embargo, or none any more. It never becomes false again.
@@ -245,7 +245,7 @@ impl Core {
             chair_reads: Semaphore::new(CONCURRENT_READS),
             started: Instant::now(),
             gossip: Mutex::new(gossip),
-            observed: Mutex::default(),
+            observations: Mutex::default(),
             has_own_origin: AtomicBool::new(false),
             is_public: AtomicBool::new(false),
             completions: CompletionTracker::default(),
@@ -385,7 +385,7 @@ impl Core {
     }
 
     /// Admits this node's directory to a running cluster.
-    pub(crate) fn join(&self) -> Result<(), tonic::Status> {
+    pub(crate) fn join_cluster(&self) -> Result<(), tonic::Status> {
         self.disk.membership.join().map_err(|error| {
             tracing::error!(%error, "the admission could not be saved");
             self.fail_on_disk_error(&error);
@@ -398,7 +398,7 @@ impl Core {
         let accepted = self.replica.last_log_index();
         let accepted = accepted.map_or(0, |index| index.saturating_add(1));
         let (flushed, now) = (self.disk.log.flushed_end(), self.uptime());
-        let since = self.observed().unflushed.update(accepted, flushed, now);
+        let since = self.observations().unflushed.update(accepted, flushed, now);
         let log_stall = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
         log_stall.max(self.disk.cosigner.flush_wait())
     }
@@ -441,13 +441,15 @@ impl Core {
     /// Records the highest rule level that a peer knows.
     pub(crate) fn record_rule_level(&self, peer: u64, level: u32) {
         let (level, now) = (RuleLevel::new(level), self.uptime());
-        self.observed().record_rule_level(peer, level, now);
+        self.observations().record_rule_level(peer, level, now);
     }
 
     /// Records a peer's clock, received now.
     pub(crate) fn record_clock(&self, peer: u64, clock: UnixSeconds) {
         let (own_time, now) = (self.clock.since_epoch(), self.uptime());
-        self.observed().clocks.record(peer, clock, own_time, now);
+        self.observations()
+            .clocks
+            .record(peer, clock, own_time, now);
         let lead = i128::from(clock.get()).saturating_sub(own_time.as_secs().into());
         let lead = i64::try_from(lead).unwrap_or(i64::MAX);
         if let Some(name) = self.name_of(peer) {
@@ -457,14 +459,14 @@ impl Core {
 
     /// The current time on the peers heard lately, estimated from their last messages.
     pub(crate) fn peer_clocks(&self) -> Vec<UnixSeconds> {
-        let observed = self.observed();
+        let observed = self.observations();
         let times = observed.clocks.times(self.uptime());
         times.map(|time| UnixSeconds::new(time.as_secs())).collect()
     }
 
     /// What this node has observed lately. Do not keep the lock during slow work.
-    pub(crate) fn observed(&self) -> MutexGuard<'_, Observations> {
-        lock(&self.observed)
+    pub(crate) fn observations(&self) -> MutexGuard<'_, Observations> {
+        lock(&self.observations)
     }
 
     /// Time since the start of the process. Observations use it as their clock.
@@ -473,7 +475,7 @@ impl Core {
     }
 
     /// Converts a moment of this process to Unix seconds; 0 for `None`.
-    pub(crate) fn timestamp(&self, moment: Option<Duration>) -> u64 {
+    pub(crate) fn unix_seconds_at(&self, moment: Option<Duration>) -> u64 {
         let ago = |moment| self.uptime().saturating_sub(moment).as_secs();
         moment.map_or(0, |moment| {
             self.clock.seconds().get().saturating_sub(ago(moment))
@@ -484,7 +486,7 @@ impl Core {
     /// no other node can be elected, and a leader without a majority still believes that it leads.
     pub(crate) fn has_leader(&self) -> bool {
         let is_known = self.replica.read_status(|status| status.leader.is_some());
-        is_known && self.observed().has_leader(self.uptime())
+        is_known && self.observations().has_leader(self.uptime())
     }
 
     /// Whether this node believes that it is the leader.

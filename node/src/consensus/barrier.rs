@@ -18,7 +18,9 @@ const TIMEOUT: Duration = Duration::from_secs(1);
 pub(crate) fn wait(core: &Arc<Core>) -> BoxFuture<'_, Result<(), replica::Error>> {
     Box::pin(async {
         match timeout(TIMEOUT, catch_up(core)).await {
-            Ok(result) => result.inspect(|()| core.observed().confirm(core.uptime())),
+            Ok(result) => {
+                result.inspect(|()| core.observations().record_confirmation(core.uptime()))
+            }
             Err(_elapsed) => Err(replica::Error::Unavailable {
                 what: "no leader confirmed the state within a second",
             }),
@@ -30,7 +32,7 @@ async fn catch_up(core: &Arc<Core>) -> Result<(), replica::Error> {
     match core.replica.read_barrier().await {
         Err(replica::Error::NotLeader { hint: Some(leader) }) => {
             let index = core.peers.read_index(leader).await?;
-            core.observed().record_leader(index, core.uptime());
+            core.observations().record_leader(index, core.uptime());
             let mut applied = core.replica.applied_watch();
             let reached = applied
                 .wait_for(|progress| progress.log_index >= Some(index))
@@ -42,7 +44,7 @@ async fn catch_up(core: &Arc<Core>) -> Result<(), replica::Error> {
         result => result.inspect(|()| {
             let committed = core.replica.read_status(|status| status.committed);
             let committed = committed.unwrap_or_default();
-            core.observed().record_leader(committed, core.uptime());
+            core.observations().record_leader(committed, core.uptime());
         }),
     }
 }

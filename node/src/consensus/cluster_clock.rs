@@ -46,7 +46,7 @@ impl Core {
     /// The cluster's time since the Unix epoch; `None` while no other node has confirmed or outvoted this node's clock.
     pub(crate) fn cluster_time(&self) -> Option<Duration> {
         let (own_time, uptime) = (self.clock.since_epoch(), self.uptime());
-        let cluster_time = self.observed().clocks.cluster_time(own_time, uptime);
+        let cluster_time = self.observations().clocks.cluster_time(own_time, uptime);
         cluster_time.or_else(|| {
             let node_count = self.replica.read_status(|it| it.members.nodes.len());
             (node_count == 1).then_some(own_time)

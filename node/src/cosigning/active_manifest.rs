@@ -113,7 +113,7 @@ impl ActiveManifest {
     }
 
     /// Verifies the nodes' lines now, so that later checks find them remembered.
-    pub(crate) fn verify_ahead(&self, signed: &SignedCheckpoint) {
+    pub(crate) fn preverify(&self, signed: &SignedCheckpoint) {
         for node in self.nodes() {
             self.is_signed_by(signed, &node.log);
             self.is_signed_by(signed, &node.cosigner);
@@ -152,7 +152,7 @@ impl ActiveManifest {
         let nodes = self.nodes().iter();
         let cosigned = nodes.filter(|node| self.is_signed_by(signed, &node.cosigner));
         if cosigned.count() >= self.manifest.final_quorum() {
-            Grade::Strong
+            Grade::Witnessable
         } else {
             Grade::Receipt
         }
@@ -196,7 +196,7 @@ mod tests {
         let crowded = signed(&ordinals).with_line(stranger);
         assert_eq!(active.retain_known_lines(crowded), signed(&ordinals));
         // The lines of all nodes do not replace an outside witness.
-        assert_eq!(active.grade(&signed(&ordinals)), Grade::Strong);
+        assert_eq!(active.grade(&signed(&ordinals)), Grade::Witnessable);
         assert_eq!(active.grade(&signed(&ordinals[..2])), Grade::Receipt);
     }
 }

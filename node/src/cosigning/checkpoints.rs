@@ -49,7 +49,7 @@ pub(crate) enum Grade {
     /// A majority of the nodes has cosigned: enough for a receipt.
     Receipt,
     /// Enough nodes for the final level have cosigned, but an outside witness has not signed yet.
-    Strong,
+    Witnessable,
     /// The final level.
     Final,
 }
@@ -58,13 +58,13 @@ impl Grade {
     fn byte(self) -> u8 {
         match self {
             Grade::Receipt => 1,
-            Grade::Strong => 2,
+            Grade::Witnessable => 2,
             Grade::Final => 3,
         }
     }
 
     fn from_byte(byte: u8) -> Option<Self> {
-        [Grade::Receipt, Grade::Strong, Grade::Final]
+        [Grade::Receipt, Grade::Witnessable, Grade::Final]
             .into_iter()
             .find(|grade| grade.byte() == byte)
     }
@@ -94,8 +94,8 @@ struct RecordFile {
     positions: BTreeMap<TreeSize, RecordPosition>,
     /// The sizes whose checkpoint is final.
     final_sizes: BTreeSet<TreeSize>,
-    /// The newest size that the strong quorum has cosigned.
-    strong_size: TreeSize,
+    /// The newest size of at least the grade `Witnessable`.
+    witnessable_size: TreeSize,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -145,7 +145,7 @@ impl Checkpoints {
             end: 0,
             positions: BTreeMap::new(),
             final_sizes: BTreeSet::new(),
-            strong_size: TreeSize::ZERO,
+            witnessable_size: TreeSize::ZERO,
         };
         store.scan(length)?;
         store.written_end = store.end;
@@ -207,7 +207,7 @@ impl Checkpoints {
     }
 
     /// Returns when something was kept since the last call returned.
-    pub(crate) async fn inserted(&self) {
+    pub(crate) async fn wait_for_insert(&self) {
         self.unflushed.notified().await;
     }
 
@@ -289,11 +289,11 @@ impl Checkpoints {
         store.final_sizes.last().copied().unwrap_or_default()
     }
 
-    /// The newest checkpoint that the strong quorum has cosigned, if it is larger than `size`.
-    pub(crate) fn strong_above(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
+    /// The newest checkpoint of at least the grade `Witnessable`, if it is larger than `size`.
+    pub(crate) fn witnessable_above(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
         let store = lock(&self.store);
-        if store.strong_size > size {
-            store.read(store.strong_size)
+        if store.witnessable_size > size {
+            store.read(store.witnessable_size)
         } else {
             Ok(None)
         }
@@ -374,8 +374,8 @@ impl RecordFile {
         if grade == Grade::Final {
             self.final_sizes.insert(size);
         }
-        if grade >= Grade::Strong {
-            self.strong_size = self.strong_size.max(size);
+        if grade >= Grade::Witnessable {
+            self.witnessable_size = self.witnessable_size.max(size);
         }
         self.end = end;
     }

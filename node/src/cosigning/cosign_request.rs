@@ -40,7 +40,7 @@ pub(crate) async fn handle(core: &Arc<Core>, caller: u64, tree: Asked) -> Cosign
     let refusal = result.as_ref().err().copied();
     // A refusal because this node has already signed a larger tree is no problem.
     let refusal = refusal.filter(|refusal| *refusal != Refusal::Behind);
-    core.observed().record_cosigning(refusal, core.uptime());
+    core.observations().record_cosigning(refusal, core.uptime());
     result
 }
 

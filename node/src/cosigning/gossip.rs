@@ -71,9 +71,9 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
         calls.spawn(async move {
             match core.peers.gossip(peer, request).await {
                 Ok(peer_gossip) => {
-                    core.observed().record_answer(core.uptime());
+                    core.observations().record_answer(core.uptime());
                     record_presence(&core, peer, &peer_gossip);
-                    let is_unconfirmed = !core.observed().was_confirmed();
+                    let is_unconfirmed = !core.observations().was_confirmed();
                     let disk = &core.disk;
                     if is_unconfirmed
                         && let Some(reason) = stale_directory::detect(
@@ -153,7 +153,7 @@ pub(crate) fn handle_request(
     let is_starting = peer_gossip.digests.is_none();
     core.replica
         .read_status(|it| core.peer_records.record_stored(it));
-    core.observed().record_call(core.uptime());
+    core.observations().record_call(core.uptime());
     record_presence(core, from, &peer_gossip);
     core.read_tables(ReadFor::Node, move |core, tables| {
         compare(core, tables, from, peer_gossip)?;
@@ -188,8 +188,10 @@ fn is_excluded(core: &Core) -> bool {
 
 /// Records a peer's build, capabilities and clock as soon as they arrive.
 fn record_presence(core: &Core, peer: u64, peer_gossip: &GossipResponse) {
-    core.observed().record_work_support(peer, peer_gossip.work);
-    core.observed().record_excluded(peer, peer_gossip.excluded);
+    core.observations()
+        .record_work_support(peer, peer_gossip.work);
+    core.observations()
+        .record_excluded(peer, peer_gossip.excluded);
     core.record_rule_level(peer, peer_gossip.rule_level);
     core.record_clock(peer, UnixSeconds::new(peer_gossip.clock_unix_seconds));
 }
@@ -254,7 +256,7 @@ pub(crate) async fn complete_checkpoint(
     };
     // The other lines are verified and remembered while this node's own line waits for the disk.
     if let Ok(Some(active)) = core.active_manifest_now() {
-        active.verify_ahead(&signed);
+        active.preverify(&signed);
     }
     if let Ok(line) = own_line.await {
         store_completed(&core, signed.with_line(line));
@@ -318,7 +320,7 @@ fn exclude_this_node(core: &Core, reason: &str) {
 }
 
 /// Publishes a checkpoint that satisfies the receipt policy. Returns whether it was new.
-pub(crate) fn publish(
+pub(crate) fn store_published(
     core: &Arc<Core>,
     active: &Arc<ActiveManifest>,
     signed: SignedCheckpoint,
@@ -339,7 +341,7 @@ fn store_checkpoint<T: Tables>(
     let checkpoints = &core.disk.checkpoints;
     match checkpoints.insert(signed.clone(), |merged| active.grade(merged)) {
         Ok(InsertResult::Added) => {
-            core.observed().last_checkpoint_at = Some(core.uptime());
+            core.observations().last_checkpoint_at = Some(core.uptime());
             Ok(true)
         }
         Ok(InsertResult::Known) => Ok(false),

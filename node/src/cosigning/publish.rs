@@ -58,7 +58,7 @@ pub(crate) async fn flush(core: Arc<Core>) {
     let written = Notify::new();
     let writing = async {
         loop {
-            core.disk.checkpoints.inserted().await;
+            core.disk.checkpoints.wait_for_insert().await;
             run_disk_io(&core, Checkpoints::write).await;
             written.notify_one();
         }

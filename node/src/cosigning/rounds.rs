@@ -201,7 +201,7 @@ impl LateRounds {
             && let Some(ExtendedCheckpoint { active, signed }) = self.extended.take()
         {
             self.due = now + REPUBLISH_PAUSE;
-            gossip::publish(core, &active, signed);
+            gossip::store_published(core, &active, signed);
         }
     }
 
@@ -328,7 +328,7 @@ impl Round {
                 self.add_reply(core, reply);
             }
         }
-        if gossip::publish(core, &self.active, self.signed.clone()) {
+        if gossip::store_published(core, &self.active, self.signed.clone()) {
             let checkpoint_size = self.signed.checkpoint().size.get();
             let lines = self.signed.lines().len();
             tracing::debug!(checkpoint_size, lines, "published");

@@ -206,11 +206,13 @@ impl WitnessClient {
             waiting_seconds: waited.unwrap_or_default().as_secs(),
             conflict: self.has_conflict,
         };
-        core.observed().witnesses.insert(self.id.clone(), witness);
+        core.observations()
+            .witnesses
+            .insert(self.id.clone(), witness);
         let to_gauge = |value| i64::try_from(value).unwrap_or(i64::MAX);
         let metrics = &core.metrics;
         metrics.witness_lag.set(&self.id, to_gauge(lag));
-        let since = core.timestamp(since);
+        let since = core.unix_seconds_at(since);
         metrics.witness_pending_since.set(&self.id, to_gauge(since));
         let conflict = i64::from(self.has_conflict);
         metrics.witness_conflict.set(&self.id, conflict);
@@ -222,7 +224,7 @@ impl WitnessClient {
         // The witness may have signed a larger tree for the previous leader, and signs no smaller one.
         let floor = TreeSize::new(self.old_size.get().saturating_sub(1));
         let floor = floor.max(self.signed_size);
-        match core.disk.checkpoints.strong_above(floor) {
+        match core.disk.checkpoints.witnessable_above(floor) {
             Ok(Some(strong)) => Arc::new(strong),
             Ok(None) => newest,
             Err(error) => {
@@ -261,7 +263,7 @@ impl WitnessClient {
                 let line = parse_line(key, signed, &body).ok_or(WitnessError::NoLine)?;
                 let extended = signed.clone().with_line(line);
                 (self.old_size, self.signed_size) = (size, size);
-                gossip::publish(core, &active, extended);
+                gossip::store_published(core, &active, extended);
                 Ok(RequestResult::Signed)
             }
             declined => {

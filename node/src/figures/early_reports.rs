@@ -18,7 +18,7 @@ pub(super) fn find<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Vec<Ear
     };
     let opens = active.manifest.opens;
     let checkpoints = &core.disk.checkpoints;
-    let first_timely = checkpoints.first_since(opens).unwrap_or(size);
+    let first_timely = checkpoints.first_size_since(opens).unwrap_or(size);
     let mut early = Vec::new();
     for unit in roster.units() {
         let head = view.head(&unit.id)?;

@@ -54,7 +54,7 @@ impl EffectQuery {
 /// What a node knows beside the replicated state.
 struct NodeFacts<'n> {
     now: UnixSeconds,
-    early: Vec<EarlyReport>,
+    early_reports: Vec<EarlyReport>,
     /// When a leaf was cosigned, if this node has that checkpoint.
     recorded_at: &'n dyn Fn(LeafIndex) -> Option<UnixSeconds>,
 }
@@ -68,11 +68,11 @@ pub(crate) async fn read(
     let reading = core.read_tables(reader, move |core, tables| {
         let mut node = NodeFacts {
             now: core.clock.seconds(),
-            early: Vec::new(),
+            early_reports: Vec::new(),
             recorded_at: &|index| core.disk.checkpoints.time_of(index),
         };
         if matches!(query.leaf, None | Some(Leaf::Publish(_) | Leaf::Close(_))) {
-            node.early = early_reports::find(core, &View::new(tables))?;
+            node.early_reports = early_reports::find(core, &View::new(tables))?;
         }
         compute(tables, query, &node)
     });
@@ -90,7 +90,7 @@ fn compute<T: Tables>(
         tree_size: view.tree_size()?.get(),
         before: Some(before.clone()),
         after: Some(before.clone()),
-        early: node.early.clone(),
+        early: node.early_reports.clone(),
         ..ActEffect::default()
     };
     let Some((leaf, extra_scopes)) = plan_acts(&view, query, &mut effect)? else {
@@ -121,7 +121,7 @@ fn compute<T: Tables>(
         undone_leaf: undone.map(|(index, _)| index),
         warnings: Vec::new(),
     };
-    effect.warnings = warnings.list()?;
+    effect.warnings = warnings.finish()?;
     Ok(effect)
 }
 

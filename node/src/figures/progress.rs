@@ -61,7 +61,7 @@ impl Progress {
         };
         let hours = (active.manifest.opens.get(), active.manifest.closes.get());
         let now = core.clock.seconds().get();
-        Ok(self.stalled(&mut core.observed().last_progress, hours, now))
+        Ok(self.stalled(&mut core.observations().last_progress, hours, now))
     }
 
     fn stalled(self, last: &mut LastChange, (opens, closes): (u64, u64), now: u64) -> u64 {

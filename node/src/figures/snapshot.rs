@@ -96,7 +96,12 @@ pub(crate) fn confirmed_ms_ago(core: &Core) -> u64 {
     if core.is_leader() && core.has_leader() {
         return 0;
     }
-    u64::try_from(core.observed().unconfirmed_for(core.uptime()).as_millis()).unwrap_or(u64::MAX)
+    u64::try_from(
+        core.observations()
+            .unconfirmed_for(core.uptime())
+            .as_millis(),
+    )
+    .unwrap_or(u64::MAX)
 }
 
 /// The figures of a night as a message. With a summary it has the areas too.

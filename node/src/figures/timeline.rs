@@ -122,7 +122,7 @@ impl Timeline {
     }
 
     /// Reads on to the tree of `size` leaves, which was published at `time`.
-    pub(crate) fn read<T: Tables>(
+    pub(crate) fn advance<T: Tables>(
         &mut self,
         view: &View<'_, T>,
         size: TreeSize,

@@ -56,7 +56,7 @@ fn read_more<T: Tables>(
         let Some(signed) = signed.filter(|signed| signed.checkpoint().size <= applied) else {
             return Ok(ControlFlow::Break(()));
         };
-        timeline.read(view, signed.checkpoint().size, cosign_time(&signed))?;
+        timeline.advance(view, signed.checkpoint().size, cosign_time(&signed))?;
     }
     Ok(ControlFlow::Continue(()))
 }

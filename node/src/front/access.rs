@@ -102,14 +102,14 @@ impl Access {
     }
 
     /// Refuses a caller who may not read all figures.
-    pub(crate) fn check_all(&self) -> Result<(), CallError> {
+    pub(crate) fn check_all_figures(&self) -> Result<(), CallError> {
         self.refuse_unless(*self.reach() == Reach::Everything, None)
     }
 
     /// The reports that results include, if the caller may read them.
     pub(crate) fn visibility(&self, unreleased: bool) -> Result<Shown, CallError> {
         if unreleased {
-            self.check_all().map(|()| Shown::Everything)
+            self.check_all_figures().map(|()| Shown::Everything)
         } else {
             Ok(Shown::Released)
         }
@@ -119,7 +119,7 @@ impl Access {
     pub(crate) fn check_again(&self, core: &Core, visibility: Shown) -> Result<(), CallError> {
         match visibility {
             Shown::Released => Ok(()),
-            Shown::Everything => self.refresh(core)?.check_all(),
+            Shown::Everything => self.refresh(core)?.check_all_figures(),
         }
     }
 

@@ -229,7 +229,7 @@ impl Core {
         if policy.disclosure != Disclosure::NoFigures {
             let access = Access::from_request(self, source, &parts)?;
             if policy.disclosure == Disclosure::Figures {
-                access.check_all()?;
+                access.check_all_figures()?;
             }
             parts.extensions.insert(access);
         }

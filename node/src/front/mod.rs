@@ -327,7 +327,7 @@ impl Admission {
     }
 
     /// Records whether a note was signed by the key that it names.
-    pub(crate) fn record_auth(&self, caller: &Caller, authentic: bool) {
+    pub(crate) fn record_authenticity(&self, caller: &Caller, authentic: bool) {
         let (source, now) = (caller.source, Instant::now());
         let key = match caller.claim {
             Claim::Key(key) => Some(key),
@@ -370,7 +370,7 @@ impl Admission {
     }
 
     /// Records how far the state lags behind the log, and the free space on the disk.
-    pub(crate) fn observe(&self, backlog: u64, free_bytes: u64) {
+    pub(crate) fn record_load(&self, backlog: u64, free_bytes: u64) {
         self.backlog.store(backlog, Ordering::Relaxed);
         self.free_bytes.store(free_bytes, Ordering::Relaxed);
     }

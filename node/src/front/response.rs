@@ -21,12 +21,12 @@ pub(crate) const SHARED_CACHE: &str = "public, max-age=1, stale-if-error=604800"
 const BYTES: &str = "application/octet-stream";
 
 /// Bytes that never change.
-pub(crate) fn fixed_bytes(bytes: impl Into<Bytes>) -> Response {
+pub(crate) fn immutable_bytes(bytes: impl Into<Bytes>) -> Response {
     build(BYTES, IMMUTABLE, bytes.into())
 }
 
 /// Text that never changes.
-pub(crate) fn fixed_text(bytes: impl Into<Bytes>) -> Response {
+pub(crate) fn immutable_text(bytes: impl Into<Bytes>) -> Response {
     build(TEXT, IMMUTABLE, bytes.into())
 }
 
@@ -111,14 +111,14 @@ fn list_entries(headers: &HeaderMap, name: HeaderName) -> impl Iterator<Item = &
 
 /// The requested form of a receipt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Format {
+pub(crate) enum ReceiptFormat {
     /// The `.tlog-proof` file.
     File,
     /// JSON with the same content.
     Json,
 }
 
-impl Format {
+impl ReceiptFormat {
     /// The form of a receipt that the caller prefers. If it prefers both equally, the first one in the header wins.
     pub(crate) fn from_accept(headers: &HeaderMap) -> Self {
         list_entries(headers, header::ACCEPT)
@@ -157,30 +157,36 @@ mod tests {
     #[test]
     fn a_receipt_is_the_file_unless_json_is_named() {
         for (accept, form) in [
-            (None, Format::File),
-            (Some("*/*"), Format::File),
-            (Some("text/html, */*;q=0.8"), Format::File),
-            (Some("application/json"), Format::Json),
-            (Some("Application/JSON; charset=utf-8"), Format::Json),
-            (Some("application/json, text/plain, */*"), Format::Json),
-            (Some("text/plain, application/json"), Format::File),
-            (Some("application/jsonlines"), Format::File),
-            (Some("application/json;q=0.1, text/plain"), Format::File),
+            (None, ReceiptFormat::File),
+            (Some("*/*"), ReceiptFormat::File),
+            (Some("text/html, */*;q=0.8"), ReceiptFormat::File),
+            (Some("application/json"), ReceiptFormat::Json),
+            (Some("Application/JSON; charset=utf-8"), ReceiptFormat::Json),
+            (
+                Some("application/json, text/plain, */*"),
+                ReceiptFormat::Json,
+            ),
+            (Some("text/plain, application/json"), ReceiptFormat::File),
+            (Some("application/jsonlines"), ReceiptFormat::File),
+            (
+                Some("application/json;q=0.1, text/plain"),
+                ReceiptFormat::File,
+            ),
             (
                 Some("text/plain;q=0.25, application/json; Q=0.3"),
-                Format::Json,
+                ReceiptFormat::Json,
             ),
-            (Some("application/json;q=0"), Format::File),
+            (Some("application/json;q=0"), ReceiptFormat::File),
             (
                 Some("text/plain;q=0.8, application/json;q=0.8"),
-                Format::File,
+                ReceiptFormat::File,
             ),
         ] {
             let mut headers = HeaderMap::new();
             if let Some(accept) = accept {
                 headers.insert(header::ACCEPT, accept.parse().unwrap());
             }
-            assert_eq!(Format::from_accept(&headers), form, "{accept:?}");
+            assert_eq!(ReceiptFormat::from_accept(&headers), form, "{accept:?}");
         }
     }
 }

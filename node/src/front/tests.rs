@@ -106,7 +106,7 @@ fn a_claim_whose_signatures_failed_loses_the_reserved_lane_and_nobody_else() {
     for _ in 0..3 {
         drop(note(&admission, 1, Some(other)).unwrap());
         let caller = admission.caller(NOTE.class, source(1), Claim::Key(other));
-        admission.record_auth(&caller, false);
+        admission.record_authenticity(&caller, false);
     }
     let _stranger = note(&admission, 3, None).unwrap();
     let suspect = note(&admission, 1, Some(other));
@@ -125,7 +125,7 @@ fn a_source_has_few_places_until_it_has_proved_itself() {
     }
     assert_eq!(held.len(), UNPROVEN_PERMITS);
     let caller = admission.caller(NOTE.class, source(1), Claim::Key(CHAIR));
-    admission.record_auth(&caller, true);
+    admission.record_authenticity(&caller, true);
     while let Ok(permit) = chair(&admission) {
         held.push(permit);
     }
@@ -211,7 +211,7 @@ fn a_full_disk_a_backlog_and_a_drain_close_the_door_to_notes_only() {
         ),
     ] {
         let admission = admission();
-        admission.observe(backlog, free);
+        admission.record_load(backlog, free);
         assert_eq!(chair(&admission).err(), expected);
         read(&admission, 1).unwrap();
     }

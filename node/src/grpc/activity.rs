@@ -77,5 +77,5 @@ fn desks<T: Tables>(core: &Core, tables: &T) -> Result<node_activity::Desks, Fau
 }
 
 fn witnesses(core: &Core) -> Vec<node_activity::Witness> {
-    core.observed().witnesses.values().cloned().collect()
+    core.observations().witnesses.values().cloned().collect()
 }

@@ -75,7 +75,7 @@ impl Cluster for Service {
         let (bundle, election, result) = verified.await?;
         let result = match result {
             Ok(()) => {
-                self.core.join()?;
+                self.core.join_cluster()?;
                 versions::import_checkpoints(&self.core, &bundle, &election).await;
                 tracing::info!("an administrator and the leader have admitted this node");
                 join_response::Result::Joined(Joined {})

@@ -26,12 +26,12 @@ impl Effects for Service {
             effect_query.leaf,
             None | Some(Leaf::Amend(_) | Leaf::Enrol(_) | Leaf::Publish(_) | Leaf::Hold(_))
         ) {
-            access.check_all()?;
+            access.check_all_figures()?;
         }
         confirm_state(&self.core, false).await?;
         let mut effect = effect::read(&self.core, ReadFor::Public, effect_query).await?;
         // The effect of a publish has the totals and leaders that the embargo still hides.
-        if access.check_all().is_err() {
+        if access.check_all_figures().is_err() {
             effect.totals.clear();
             effect.leads.clear();
             effect.summaries.clear();

@@ -22,7 +22,7 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 
 use crate::consensus::barrier;
-use crate::submission::{RecordError, check_accepting, on_leader, unavailable};
+use crate::submission::{RecordError, check_accepting, run_on_leader, unavailable};
 use crate::{Core, ReadError, ReadFor};
 
 /// Brings a command from a caller to its answer. Only commands that the state accepts are proposed, so that invalid
@@ -63,7 +63,7 @@ pub(crate) fn record<'a>(
         check_accepting(core)?;
         let local = || propose(core, command.clone());
         let remote = |peer| core.peers.forward_work(peer, command.clone());
-        on_leader(core, local, remote).await
+        run_on_leader(core, local, remote).await
     })
 }
 
@@ -81,7 +81,7 @@ pub(crate) async fn propose(core: &Arc<Core>, command: Bytes) -> Result<Answer, 
 /// continues even if some of them are unreachable.
 async fn check_support(core: &Arc<Core>) -> Result<(), String> {
     let unsupported: Vec<String> = {
-        let observed = core.observed();
+        let observed = core.observations();
         let peers = core.other_members().into_iter();
         let unsupported = peers.filter(|(peer, _)| !observed.supports_work(*peer));
         unsupported.map(|(_, node)| node.name).collect()
@@ -136,7 +136,9 @@ pub(crate) fn waiting_work<T: Tables>(core: &Core, tables: &T) -> Result<Waiting
         let held_units = View::new(tables).counts()?.held;
         review.waiting = review.waiting.max(held_units.saturating_sub(review.held));
         let unattended = held_units > 0 && review.held == 0;
-        let since = core.observed().record_reviews(unattended, core.uptime());
+        let since = core
+            .observations()
+            .record_reviews(unattended, core.uptime());
         let since = since.map(|since| since.as_secs());
         review.oldest_seconds = review.oldest_seconds.max(since);
     }

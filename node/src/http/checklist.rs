@@ -12,8 +12,8 @@ use note::{SignedNote, b64};
 
 use crate::front::problem::Problem;
 use crate::front::response;
+use crate::headquarters::http::desk_user::DeskUser;
 use crate::headquarters::http::overview::node_counts;
-use crate::headquarters::http::signed_in::DeskUser;
 use crate::headquarters::http::waiting_cache::WaitingCache;
 use crate::operations::{canary_reports, readiness as health};
 use crate::orders::administrators;

@@ -73,6 +73,6 @@ pub(super) async fn file(
         Problem::invalid("a file is named by its SHA-256: 64 lower-case hex digits")
     })?;
     let reading = core.read_as(ReadFor::Chair, move |_, view| view.file(&hash));
-    let file = reading.await?.map(response::fixed_text);
+    let file = reading.await?.map(response::immutable_text);
     file.ok_or_else(|| Problem::not_found("no manifest binds a file of that hash"))
 }

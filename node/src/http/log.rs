@@ -54,7 +54,7 @@ async fn tile_response(core: Arc<Core>, path: &str) -> Result<Response, Problem>
         Ok((published_size, bytes))
     });
     let (published_size, bytes) = reading.await?;
-    bytes.map(response::fixed_bytes).ok_or_else(|| {
+    bytes.map(response::immutable_bytes).ok_or_else(|| {
         Problem::not_found(format!(
             "the log published on this node has {published_size} leaves and no such tile"
         ))

@@ -21,7 +21,7 @@ use crate::figures::trace;
 use crate::front::access::Access;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
-use crate::front::response::{self, Format};
+use crate::front::response::{self, ReceiptFormat};
 use crate::{Core, ReadFor};
 
 const NOT_HERE: &str = "this node has no such leaf; if it was sent a moment ago, try again";
@@ -53,7 +53,7 @@ pub(super) async fn receipt(
     access.check_leaf(&core, leaf.index)?;
     match receipts::find(&core, leaf.index, level, ReadFor::Chair).await? {
         ReceiptLookup::Receipt(receipt) => {
-            receipt_response(&core, receipt, Format::from_accept(&headers)).await
+            receipt_response(&core, receipt, ReceiptFormat::from_accept(&headers)).await
         }
         ReceiptLookup::Pending => Ok(pending_response(leaf)),
         ReceiptLookup::Unknown => Err(Problem::not_found("this node has no such leaf")),
@@ -64,11 +64,11 @@ pub(super) async fn receipt(
 pub(super) async fn receipt_response(
     core: &Arc<Core>,
     receipt: Bytes,
-    format: Format,
+    format: ReceiptFormat,
 ) -> Result<Response, Problem> {
     let mut response = match format {
-        Format::File => response::text(receipt),
-        Format::Json => {
+        ReceiptFormat::File => response::text(receipt),
+        ReceiptFormat::Json => {
             let receipt = UnverifiedReceipt::parse(&receipt).map_err(|error| {
                 Problem::internal(format!("request the file instead of JSON: {error}"))
             })?;
@@ -89,7 +89,7 @@ async fn level(core: &Arc<Core>, receipt: &UnverifiedReceipt) -> Result<ReceiptL
     let grade = active.map(|active| active.grade(signed));
     Ok(match grade {
         Some(Grade::Final) => ReceiptLevel::Final,
-        Some(Grade::Receipt | Grade::Strong) | None => ReceiptLevel::Receipt,
+        Some(Grade::Receipt | Grade::Witnessable) | None => ReceiptLevel::Receipt,
     })
 }
 

@@ -334,11 +334,13 @@ fn previews() -> Vec<Route> {
         with_act_query(Route::get("/v1/headquarters/page", DESK, preview::page))
             .summary("The totals of the results page as they would be after such an act")
             .json("PageTotals"),
-        Route::get("/v1/headquarters/published", DESK, preview::with_reasons)
-            .summary(
-                "The totals of the results page, with the reasons of holds also under an embargo",
-            )
-            .json("PageTotals"),
+        Route::get(
+            "/v1/headquarters/published",
+            DESK,
+            preview::published_totals,
+        )
+        .summary("The totals of the results page, with the reasons of holds also under an embargo")
+        .json("PageTotals"),
         Route::get("/v1/headquarters/effect", DESK, preview::effect)
             .summary("What an act would change and what it leaves; once it is recorded, the state")
             .query(

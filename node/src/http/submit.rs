@@ -23,7 +23,7 @@ use crate::Core;
 use crate::front::Caller;
 use crate::front::claim::submitted_note;
 use crate::front::problem::Problem;
-use crate::front::response::{self, Format};
+use crate::front::response::{self, ReceiptFormat};
 use crate::submission::{self, DEFAULT_WAIT, RecordError};
 
 /// The header with the effect of recording a note: the name of the outcome.
@@ -43,7 +43,7 @@ pub(super) async fn submit(
     let mut response = match (&outcome, receipt) {
         (Outcome::Refused { refusal, head }, _) => refusal_response(refusal, *head),
         (Outcome::Recorded { .. }, Some(receipt)) => {
-            receipts::receipt_response(&core, receipt, Format::from_accept(&headers)).await?
+            receipts::receipt_response(&core, receipt, ReceiptFormat::from_accept(&headers)).await?
         }
         (Outcome::Recorded { leaf, .. }, None) => receipts::pending_response(*leaf),
     };

@@ -34,10 +34,10 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     metrics.checkpoint_size.set(Level::Final, final_size);
     let pending = applied.saturating_sub(published);
     metrics.receipts_pending.set(pending);
-    let pending_since = core.timestamp(observe_receipts(core));
+    let pending_since = core.unix_seconds_at(observe_receipts(core));
     metrics.receipts_pending_since.set(pending_since);
     metrics.clock.set(core.clock.seconds().get());
-    let published = core.observed().last_checkpoint_at;
+    let published = core.observations().last_checkpoint_at;
     let age = published.map(|at| core.uptime().saturating_sub(at));
     metrics.checkpoint_age.set(age.unwrap_or_default());
     let is_stopped = core.disk.cosigner.stopped().is_some();
@@ -143,7 +143,7 @@ async fn measure_units(core: &Arc<Core>) {
 /// Checks whether reports wait for their receipts. Returns since when they have waited without any progress.
 fn observe_receipts(core: &Core) -> Option<Duration> {
     let (applied, published) = (core.applied_size(), core.disk.checkpoints.newest_size());
-    let mut observed = core.observed();
+    let mut observed = core.observations();
     let receipts = &mut observed.unreceipted;
     receipts.update(applied.get(), published.get(), core.uptime())
 }
@@ -155,7 +155,7 @@ pub(crate) fn observe_conditions(core: &Core) {
         let committed = status.committed.unwrap_or_default();
         committed.saturating_sub(status.applied.unwrap_or_default())
     });
-    core.admission.observe(backlog, free_bytes(core));
+    core.admission.record_load(backlog, free_bytes(core));
 }
 
 /// Free bytes on the disk. If they cannot be read, the disk counts as full, because the next write might fail.
@@ -203,7 +203,7 @@ fn lag(status: &ReplicaStatus, peer: u64) -> u64 {
 fn present_voters(core: &Core, status: &ReplicaStatus) -> Option<usize> {
     let reachable = || {
         let voters = &status.members.voters;
-        let observed = core.observed();
+        let observed = core.observations();
         observed.count_present(voters, status.ordinal, core.uptime())
     };
     core.has_leader().then(reachable)

@@ -53,7 +53,7 @@ impl MetricsToken {
         Ok(Some(Self(sha256(token))))
     }
 
-    fn is_in(self, headers: &HeaderMap) -> bool {
+    fn is_sent_in(self, headers: &HeaderMap) -> bool {
         let authorization = headers.get(header::AUTHORIZATION);
         let bearer = authorization.and_then(|it| it.as_bytes().strip_prefix(b"Bearer "));
         bearer.is_some_and(|token| sha256(token.trim_ascii()) == self.0)
@@ -69,7 +69,7 @@ struct OperationsState {
 impl OperationsState {
     /// Whether this caller may read more than the health status.
     fn trusts(&self, headers: &HeaderMap) -> bool {
-        self.token.is_none_or(|token| token.is_in(headers))
+        self.token.is_none_or(|token| token.is_sent_in(headers))
     }
 }
 

@@ -198,7 +198,7 @@ impl Observations {
     }
 
     /// Records that a leader confirmed this node's state.
-    pub(crate) fn confirm(&mut self, now: Duration) {
+    pub(crate) fn record_confirmation(&mut self, now: Duration) {
         self.confirmed_at = Some(now);
     }
 

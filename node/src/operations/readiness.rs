@@ -97,7 +97,7 @@ pub(crate) async fn refresh(core: &Arc<Core>) -> Vec<ReadinessCheck> {
         let result = barrier::wait(core).await;
         result.err().map(|error| error.to_string())
     };
-    core.observed().set_unconfirmed(unconfirmed);
+    core.observations().set_unconfirmed(unconfirmed);
     checks(core)
 }
 
@@ -206,7 +206,7 @@ fn check_initialized(initialized: bool, lost_directory: bool, id: &str) -> Verdi
 /// A node with a full, slow or stalled disk still serves reads, so it stays ready.
 fn check_store(core: &Core) -> Verdict {
     let (stall, flush) = (core.disk_stall(), core.replica.flush_time());
-    if core.observed().has_deleted_files {
+    if core.observations().has_deleted_files {
         let why = "files were deleted, so the node cannot start again; do not restart it, but save a backup and replace it";
         Verdict::Failed(Cause::FilesDeleted, why.to_owned())
     } else if core.disk.log.stopped().is_some() {
@@ -227,7 +227,7 @@ fn check_store(core: &Core) -> Verdict {
 
 fn check_caught_up(core: &Core, status: &ReplicaStatus) -> Verdict {
     let applied = status.applied.unwrap_or_default();
-    let observed = core.observed();
+    let observed = core.observations();
     let committed = status.committed.unwrap_or(0).max(observed.committed());
     // Under load, some entries are always in progress. If a leader has confirmed this node's state, none is missing.
     let stuck = observed.has_leader(core.uptime()) && observed.unconfirmed().is_some();
@@ -256,7 +256,7 @@ fn check_cosigning(core: &Core) -> Verdict {
         let why = "signs nothing while its clock leads the others'";
         return Verdict::Failed(Cause::ClockAhead, why.to_owned());
     }
-    let refusal_streak = core.observed().refusal_streak();
+    let refusal_streak = core.observations().refusal_streak();
     refusal_streak.map_or(Verdict::Passed, |(reason, duration)| {
         check_refusals(reason, duration.as_secs())
     })
@@ -303,7 +303,7 @@ fn check_build(core: &Core, status: &ReplicaStatus) -> Verdict {
 fn check_address(core: &Core, status: &ReplicaStatus) -> Verdict {
     // If it leads nevertheless, no other node can, and it is the only one that records.
     let is_recording = core.is_leader() && core.has_leader();
-    let is_unreachable = !is_recording && core.observed().is_unreachable(core.uptime());
+    let is_unreachable = !is_recording && core.observations().is_unreachable(core.uptime());
     let member = status.members.nodes.get(&status.ordinal);
     member.map_or(Verdict::Passed, |member| {
         compare_addresses(&core.whoami, member, is_unreachable)
@@ -363,7 +363,7 @@ fn check_expiry(core: &Core) -> Verdict {
 /// Fails while entries wait and none is committed. Under load some always wait.
 fn check_commits(core: &Core, status: &ReplicaStatus) -> Verdict {
     let (logged, now) = (status.last_log.unwrap_or_default(), core.uptime());
-    let mut observed = core.observed();
+    let mut observed = core.observations();
     let committed = status.committed.unwrap_or(0).max(observed.committed());
     let since = observed.uncommitted.update(logged, committed, now);
     let waited = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
@@ -376,7 +376,7 @@ fn check_commits(core: &Core, status: &ReplicaStatus) -> Verdict {
 
 /// Warns about recorded reports that get no receipt. The node continues to accept others.
 fn check_receipts(core: &Core) -> Verdict {
-    let since = core.observed().unreceipted.since();
+    let since = core.observations().unreceipted.since();
     let waited = since.map_or(Duration::ZERO, |since| core.uptime().saturating_sub(since));
     if waited <= MAX_RECEIPT_WAIT {
         return Verdict::Passed;
@@ -392,7 +392,7 @@ fn check_receipts(core: &Core) -> Verdict {
 
 fn check_leader(core: &Core, status: &ReplicaStatus) -> Verdict {
     let now = core.uptime();
-    let observed = core.observed();
+    let observed = core.observations();
     let leader = match status.leader {
         None => LeaderStatus::Unknown,
         Some(_) if observed.has_leader(now) => LeaderStatus::Proven,
@@ -431,7 +431,7 @@ fn check_leader_status(leader: LeaderStatus, present: usize, voters: usize) -> V
 }
 
 fn check_read(core: &Core) -> Verdict {
-    let observed = core.observed();
+    let observed = core.observations();
     let unconfirmed = observed.unconfirmed();
     unconfirmed.map_or(Verdict::Passed, |why| {
         Verdict::Failed(Cause::Unconfirmed, why.to_owned())

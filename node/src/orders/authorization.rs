@@ -36,7 +36,7 @@ pub(crate) struct SignedOrder {
 pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder, OrderError> {
     let (order, note) = parse_unexpired(core, bytes)?;
     let confirmed = barrier::wait(core).await;
-    let unconfirmed_for = |_cut_off| core.observed().unconfirmed_for(core.uptime());
+    let unconfirmed_for = |_cut_off| core.observations().unconfirmed_for(core.uptime());
     let unconfirmed = confirmed.err().map(unconfirmed_for);
     let copy = note.clone();
     let is_admin = core.read(move |_, view| administrators::have_signed(view, &copy));

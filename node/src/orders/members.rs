@@ -97,7 +97,7 @@ pub(crate) fn cluster_status(core: &Core, manifest: Option<&ManifestMembers>) ->
     let status = core.replica.status();
     NodeStatus {
         ordinal: status.ordinal,
-        role: role(&status).to_owned(),
+        role: role_name(&status).to_owned(),
         leader: status.leader.unwrap_or_default(),
         term: status.term,
         last_log_index: status.last_log.unwrap_or_default(),
@@ -120,7 +120,7 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
             ..Member::default()
         }];
     }
-    let (observed, links) = (core.observed(), core.replica.links());
+    let (observed, links) = (core.observations(), core.replica.links());
     let member = |(ordinal, node): (&u64, &PeerNode)| Member {
         ordinal: *ordinal,
         name: node.name.clone(),
@@ -141,7 +141,7 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
 }
 
 /// This node's role as one word.
-pub(crate) fn role(status: &ReplicaStatus) -> &'static str {
+pub(crate) fn role_name(status: &ReplicaStatus) -> &'static str {
     if status.members.nodes.is_empty() && status.role != Role::Stopped {
         return "uninitialized";
     }

@@ -28,7 +28,7 @@ pub(crate) enum NextLevel {
 pub(crate) fn next_level(core: &Core, current: RuleLevel) -> NextLevel {
     let peers = core.other_members();
     let (level, since) = {
-        let mut observed = core.observed();
+        let mut observed = core.observations();
         observed.common_level(peers.iter().map(|(peer, _)| *peer), core.uptime())
     };
     if level <= current {
@@ -53,7 +53,7 @@ pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
         return Ok(());
     };
     let peers = core.other_members().into_iter().map(|(peer, _)| peer);
-    if !core.observed().has_fresh_levels(peers, core.uptime()) {
+    if !core.observations().has_fresh_levels(peers, core.uptime()) {
         return Ok(());
     }
     let own_id = Some(core.whoami.ordinal);

@@ -20,7 +20,7 @@ pub(crate) struct TraceFile {
     file: Mutex<File>,
     clock: Arc<dyn Clock>,
     node: u64,
-    incarnation: u64,
+    start_number: u64,
 }
 
 /// The part of a line that identifies a start.
@@ -40,7 +40,7 @@ impl TraceFile {
             file: Mutex::new(append_to(path)?),
             clock,
             node,
-            incarnation: u64::try_from(start_count)
+            start_number: u64::try_from(start_count)
                 .unwrap_or(u64::MAX)
                 .saturating_add(1),
         })
@@ -62,7 +62,7 @@ impl TraceFile {
         // The time is read under the lock, so that times within the file never decrease.
         let micros = self.clock.since_epoch().as_micros();
         let micros = u64::try_from(micros).unwrap_or(u64::MAX);
-        let mut line = event.line(micros, self.node, self.incarnation);
+        let mut line = event.line(micros, self.node, self.start_number);
         line.push('\n');
         if let Err(error) = file.write_all(line.as_bytes()) {
             tracing::warn!(%error, "an event is missing from the trace");

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::Core;
 use crate::operations::readiness::{self, ReadinessCheck};
-use crate::orders::members::role;
+use crate::orders::members::role_name;
 
 /// The node's role, its cluster's members, how many units have reported, and any problems.
 pub(crate) async fn summary(core: &Arc<Core>) -> String {
@@ -20,7 +20,7 @@ pub(crate) async fn summary(core: &Arc<Core>) -> String {
         Ok((_, None)) | Err(_) => None,
     };
     let members: Vec<&str> = members.map(|member| member.name.as_str()).collect();
-    line(role(&status), &members, reports, &checks)
+    line(role_name(&status), &members, reports, &checks)
 }
 
 /// `reports` contains the number of units that have reported, and the number of all units.

@@ -23,7 +23,7 @@ enum LeaderLocation {
 
 /// Runs an operation on the leader: `local` if this node leads, otherwise `remote` for the node that does. If a leader
 /// has lost its role or does not answer, the next one is tried.
-pub(crate) async fn on_leader<A, H, T>(
+pub(crate) async fn run_on_leader<A, H, T>(
     core: &Arc<Core>,
     local: impl Fn() -> H,
     remote: impl Fn(u64) -> T,

@@ -31,9 +31,9 @@ use telemetry::traces::TARGET;
 use tracing::{Instrument as _, trace_span};
 
 pub(crate) use self::batches::NextBatch;
-pub(crate) use self::leader::{leader_address, on_leader, unavailable};
+pub(crate) use self::leader::{leader_address, run_on_leader, unavailable};
 pub(crate) use self::propose::{
-    check_accepting, record_at_founding, record_forwarded, record_test_entry, verify_ahead,
+    check_accepting, preverify, record_at_founding, record_forwarded, record_test_entry,
 };
 pub(crate) use self::receipt::{AwaitedReceipts, deliver_receipts};
 pub(crate) use self::recovery_gate::RecoveryGate;
@@ -138,7 +138,7 @@ pub(crate) fn record<'a>(
         let outcome = propose::screen_and_record(core, command, RuleLevel::FIRST).await?;
         drop(permit);
         if let Some(authentic) = propose::was_authentic(&outcome) {
-            core.admission.record_auth(caller, authentic);
+            core.admission.record_authenticity(caller, authentic);
         }
         Ok(outcome)
     })

@@ -18,7 +18,7 @@ use tracing::{Instrument as _, trace_span};
 
 use super::RecordError;
 use super::batches;
-use super::leader::on_leader;
+use super::leader::run_on_leader;
 use super::lost_cards;
 use crate::consensus::peer_calls::ForwardAnswer;
 use crate::{Core, ReadError};
@@ -94,7 +94,7 @@ pub(super) async fn screen_and_record(
         });
         forwarded
     };
-    let outcome = on_leader(core, local, remote).await;
+    let outcome = run_on_leader(core, local, remote).await;
     outcome.inspect_err(|_| core.replica.note_unanswered_report())
 }
 
@@ -104,7 +104,7 @@ pub(crate) fn record_test_entry(core: &Arc<Core>) -> BoxFuture<'_, Result<Outcom
         let (command, level) = (&replica::test_entry(), RuleLevel::FIRST);
         let local = || batches::propose(core, command.clone(), level);
         let remote = |peer| core.peers.forward(peer, command, level, true);
-        on_leader(core, local, remote).await
+        run_on_leader(core, local, remote).await
     })
 }
 
@@ -138,7 +138,7 @@ pub(crate) fn record_forwarded(
 
 /// Parses a forwarded note and verifies its signature on `runtime`, while the disks store it. Applying then finds both
 /// remembered. A leader with other work does not do this, because it adds a little processor time.
-pub(crate) fn verify_ahead(core: &Arc<Core>, runtime: &Handle, command: &Command) {
+pub(crate) fn preverify(core: &Arc<Core>, runtime: &Handle, command: &Command) {
     if matches!(command.act, Act::Manifest { .. }) || batches::pending_entries(core) > 0 {
         return;
     }

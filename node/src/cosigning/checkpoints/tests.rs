@@ -30,7 +30,7 @@ fn signed(size: u64, nodes: &[u8]) -> SignedCheckpoint {
 fn keep(checkpoints: &Checkpoints, signed: SignedCheckpoint) -> Result<InsertResult, InsertError> {
     checkpoints.insert(signed, |merged| match merged.lines().len() {
         ..=3 => Grade::Receipt,
-        4 => Grade::Strong,
+        4 => Grade::Witnessable,
         _ => Grade::Final,
     })
 }
@@ -148,11 +148,14 @@ fn a_final_checkpoint_is_found_whatever_was_published_since() {
         found.unwrap().map(|(size, _)| size.get())
     };
     assert_eq!(first_final(&checkpoints, 0), None);
-    assert_eq!(checkpoints.strong_above(TreeSize::ZERO).unwrap(), None);
+    assert_eq!(checkpoints.witnessable_above(TreeSize::ZERO).unwrap(), None);
     keep(&checkpoints, signed(5, &[3])).unwrap();
-    let strong = checkpoints.strong_above(TreeSize::new(4)).unwrap();
+    let strong = checkpoints.witnessable_above(TreeSize::new(4)).unwrap();
     assert_eq!(strong, Some(signed(5, &[1, 2, 3])));
-    assert_eq!(checkpoints.strong_above(TreeSize::new(5)).unwrap(), None);
+    assert_eq!(
+        checkpoints.witnessable_above(TreeSize::new(5)).unwrap(),
+        None
+    );
     keep(&checkpoints, signed(5, &[4])).unwrap();
     drop(checkpoints);
     let checkpoints = Checkpoints::open(&path).unwrap();

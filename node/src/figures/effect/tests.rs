@@ -74,7 +74,7 @@ impl PreviewedNight {
         };
         let node = NodeFacts {
             now: self.fixture.header("now").time,
-            early: Vec::new(),
+            early_reports: Vec::new(),
             recorded_at: &|_| None,
         };
         compute(&self.state, query, &node).unwrap()

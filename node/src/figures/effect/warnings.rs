@@ -43,7 +43,7 @@ pub(super) struct WarningList<'w, T> {
 impl<T: Tables> WarningList<'_, T> {
     /// The warnings, the gravest first. An act that cannot be signed has only the one that says why, and a recorded
     /// act only those about what stays.
-    pub(super) fn list(mut self) -> Result<Vec<Warning>, Fault> {
+    pub(super) fn finish(mut self) -> Result<Vec<Warning>, Fault> {
         if !self.effect.recorded {
             self.check_obstacles(self.details.refusal.as_ref())?;
             if !self.warnings.is_empty() {

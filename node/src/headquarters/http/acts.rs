@@ -19,7 +19,7 @@ use super::desk::{CallerKind, desk_response};
 use super::refusal::refusal_response;
 use super::sign_in::{self, CommandWithSession};
 use super::waiting_cache::WaitingCache;
-use super::{access_log, lookups, signed_in};
+use super::{access_log, desk_user, lookups};
 use crate::Core;
 use crate::consensus::barrier;
 use crate::front::claim::session;
@@ -93,13 +93,13 @@ pub(crate) async fn act(
     match execute(&core, command).await? {
         Answer::Done { item } => {
             if caller.lane == Lane::Desk {
-                core.admission.record_auth(&caller, true);
+                core.admission.record_authenticity(&caller, true);
             }
             desk_response(&core, &waiting, session, caller_kind, item).await
         }
         Answer::Refused(refusal) => {
             if refusal == Refusal::BadSignature {
-                core.admission.record_auth(&caller, false);
+                core.admission.record_authenticity(&caller, false);
             }
             Ok(refusal_response(&refusal))
         }
@@ -111,7 +111,7 @@ pub(crate) async fn act(
 async fn execute(core: &Arc<Core>, command: Command) -> Result<Answer, Problem> {
     let mut author = None;
     if let Some((session, act)) = command.session_act()
-        && let Some((person, key)) = signed_in::person_and_key_status(core, session).await?
+        && let Some((person, key)) = desk_user::person_and_key_status(core, session).await?
     {
         let is_work = !matches!(act, Act::Stay | Act::SignOut | Act::OfferKey { .. });
         if is_work && key == KeyStatus::Revoked {

@@ -41,7 +41,7 @@ pub(crate) async fn call(
     });
     let (is_chair, entered) = read.await?;
     core.admission
-        .record_auth(&Caller::from_extensions(&extensions), is_chair);
+        .record_authenticity(&Caller::from_extensions(&extensions), is_chair);
     if !is_chair {
         let message = "only the chair of a precinct is told of her call";
         return Err(Problem::new(StatusCode::FORBIDDEN, message));

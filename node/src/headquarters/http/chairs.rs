@@ -6,7 +6,7 @@ use axum::extract::State;
 use axum::response::Response;
 use headquarters::Refusal;
 
-use super::signed_in::DeskUser;
+use super::desk_user::DeskUser;
 use super::waiting_cache::WaitingCache;
 use crate::Core;
 use crate::front::problem::Problem;

@@ -9,8 +9,8 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde::Serialize;
 
+use super::desk_user::DeskUser;
 use super::photographs;
-use super::signed_in::DeskUser;
 use crate::Core;
 use crate::front::path::image_hash;
 use crate::front::problem::Problem;

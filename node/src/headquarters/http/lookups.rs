@@ -8,8 +8,8 @@ use axum::http::HeaderMap;
 use axum::response::Response;
 use headquarters::{CodeLookup, Refusal};
 
+use super::desk_user::{DeskUser, person};
 use super::refusal::refusal_response;
-use super::signed_in::{DeskUser, person};
 use crate::Core;
 use crate::front::problem::Problem;
 use crate::front::response;

@@ -8,7 +8,7 @@ use axum::response::Response;
 use headquarters::{Headquarters, Machines, Pace, Refusal, Role, Room};
 use ledger::View;
 
-use super::signed_in::DeskUser;
+use super::desk_user::DeskUser;
 use crate::figures::progress::Progress;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::front::problem::Problem;
@@ -69,7 +69,9 @@ pub(crate) fn node_counts(core: &Core) -> Machines {
     let voters = &status.members.voters;
     let now = core.uptime();
     // `has_leader` locks the same observations, so it is called later.
-    let answer = core.observed().count_present(voters, status.ordinal, now);
+    let answer = core
+        .observations()
+        .count_present(voters, status.ordinal, now);
     Machines {
         nodes: voters.len(),
         answer,

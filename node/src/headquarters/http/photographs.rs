@@ -9,7 +9,7 @@ use ledger::Reach;
 use note::{SignedNote, VerifierKey};
 use receipt::leaf::Role;
 
-use super::signed_in::DeskUser;
+use super::desk_user::DeskUser;
 use crate::Core;
 use crate::front::problem::Problem;
 use crate::front::{claim, response};

@@ -58,7 +58,7 @@ pub(crate) async fn page(
 }
 
 /// `GET /v1/headquarters/published`: the totals of the results page, with the reasons that an embargo hides there.
-pub(crate) async fn with_reasons(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
+pub(crate) async fn published_totals(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
     let reading = core.read_as(ReadFor::Chair, |_, view| {
         let mut totals = export::page::Totals::for_publishers(view)?;
         if let Some(totals) = &mut totals {

@@ -13,8 +13,8 @@ use merkle::Hash;
 use note::b64;
 use serde::Serialize;
 
+use super::desk_user::DeskUser;
 use super::images::check_viewer;
-use super::signed_in::DeskUser;
 use crate::cache_headers::PublishedHeaders;
 use crate::figures::unit::county_name;
 use crate::front::path::image_hash;

@@ -11,7 +11,7 @@ use ledger::{Fault, Tables, View};
 use receipt::leaf::Channel;
 use serde::Serialize;
 
-use super::signed_in::DeskUser;
+use super::desk_user::DeskUser;
 use crate::figures::paper_cache::PaperCache;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::figures::unit::UnitRow;
