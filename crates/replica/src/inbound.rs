@@ -7,7 +7,7 @@
 mod snapshots;
 
 use std::fmt::Display;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures::stream::{self, BoxStream, Stream, StreamExt};
@@ -22,6 +22,7 @@ use crate::error::RefusedMessage;
 use crate::links::{self, Links};
 use crate::machine::Raft;
 use crate::membership;
+use crate::mutex::lock;
 use crate::seams::State;
 use crate::seeds::Seeds;
 use crate::torn_log::TornLogRecovery;
@@ -181,19 +182,13 @@ impl<S: State> Inbound<S> {
                 let request = request.ok();
                 async move {
                     let checked = inbound.check(from, request?).await;
-                    let mut refusal = refusal.lock().unwrap_or_else(PoisonError::into_inner);
+                    let mut refusal = lock(&refusal);
                     checked.map_err(|why| *refusal = Some(why)).ok()
                 }
             })
             .take_while(|request| futures::future::ready(request.is_some()))
             .filter_map(futures::future::ready);
-        let final_error = stream::once(async move {
-            refused
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .take()
-                .map(Err)
-        });
+        let final_error = stream::once(async move { lock(&refused).take().map(Err) });
         self.answers(checked)
             .chain(final_error.filter_map(futures::future::ready))
             .boxed()

@@ -35,6 +35,7 @@ mod links;
 mod log;
 mod machine;
 mod membership;
+mod mutex;
 mod network;
 mod peer_node;
 mod progress;
@@ -76,7 +77,7 @@ pub use watermark::Progress;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use openraft::ReadPolicy;
@@ -94,6 +95,7 @@ use crate::candidacy::Candidacy;
 use crate::links::Links;
 use crate::log::LogStore;
 use crate::machine::{Machine, Raft};
+use crate::mutex::lock;
 use crate::network::Network;
 use crate::progress::LeaderWaits;
 use crate::recent_digests::RecentDigests;
@@ -411,14 +413,7 @@ impl<S: State> Replica<S> {
         if self.inner.raft.try_shutdown().await.is_err() {
             tracing::error!("consensus ended in a panic");
         }
-        let tasks = {
-            let mut tasks = self
-                .inner
-                .tasks
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner);
-            std::mem::take(&mut *tasks)
-        };
+        let tasks = std::mem::take(&mut *lock(&self.inner.tasks));
         for task in tasks {
             task.abort();
             // The aborted task ends at its next await.

@@ -12,7 +12,7 @@ mod probes;
 mod tests;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use tokio::sync::watch;
@@ -23,6 +23,7 @@ pub(crate) use self::probes::{own_probe, run};
 use crate::config::ReplicaConfig;
 use crate::flush_times::FlushTimes;
 use crate::link_report::{Report, WorkReport};
+use crate::mutex::lock;
 use crate::torn_log::TornLogRecovery;
 use crate::types::Membership;
 
@@ -139,7 +140,7 @@ impl Links {
 
     /// Changes the record and judges it again.
     fn update(&self, change: impl FnOnce(&mut LinkState)) {
-        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut state = lock(&self.state);
         change(&mut state);
         let max_age = self.period.saturating_mul(MAX_FAILURES);
         state

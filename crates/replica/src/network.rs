@@ -17,7 +17,7 @@ use std::fmt::Display;
 use std::future::Future;
 use std::marker::PhantomData;
 use std::pin::pin;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::{self, Either};
@@ -40,6 +40,7 @@ use self::follower::Follower;
 use self::heartbeats::Heartbeats;
 use crate::config::{BlockingExecutor, ReplicaConfig};
 use crate::links::Links;
+use crate::mutex::lock;
 use crate::peer_node::PeerNode;
 use crate::seams::{Lane, Peer, PeerFailure, State, Transport};
 use crate::snapshot::{self, ErrorSlot};
@@ -281,10 +282,7 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
             Either::Left((answer, _)) => answer,
             Either::Right((closed, _)) => return Err(closed.into()),
         };
-        let read_error = failure
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .take();
+        let read_error = lock(&failure).take();
         if let Some(error) = read_error {
             // This node's own image cannot be read. That is not the follower's fault, and it is
             // final.

@@ -9,8 +9,8 @@ mod complaint;
 mod tests;
 
 use std::pin::pin;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::future::{Either, join, select};
@@ -20,6 +20,7 @@ use tokio::time::{Instant, sleep};
 use self::complaint::Complaint;
 use crate::Replica;
 use crate::link_report::{STALL_LIMIT, WorkReport};
+use crate::mutex::lock;
 use crate::seams::State;
 
 /// How often a node checks its work in one period of the probes.
@@ -58,12 +59,7 @@ pub(crate) struct LeaderWaits {
 impl LeaderWaits {
     /// The node that a majority has deposed last.
     pub(crate) fn last_deposed(&self) -> Option<u64> {
-        self.complaint().last_deposed
-    }
-
-    fn complaint(&self) -> MutexGuard<'_, Complaint> {
-        let complaint = self.complaint.lock();
-        complaint.unwrap_or_else(PoisonError::into_inner)
+        lock(&self.complaint).last_deposed
     }
 }
 
@@ -96,7 +92,7 @@ impl<S: State> Replica<S> {
 
     /// For how long reports have waited without a new checkpoint; zero if none waits.
     pub fn waited(&self) -> Duration {
-        let since = self.inner.waits.complaint().waiting_since;
+        let since = lock(&self.inner.waits.complaint).waiting_since;
         since.map_or(Duration::ZERO, |since| since.elapsed())
     }
 
@@ -129,7 +125,7 @@ impl<S: State> Replica<S> {
             let is_waiting = waits
                 .has_unanswered_report
                 .fetch_and(!has_progress, Relaxed);
-            let mut complaint = *waits.complaint();
+            let mut complaint = *lock(&waits.complaint);
             if has_progress {
                 complaint.end();
             } else if has_waiting_leaves || is_waiting || map.has_waiting_node() {
@@ -147,7 +143,7 @@ impl<S: State> Replica<S> {
                 (leader, term),
                 map.deposed,
             );
-            *waits.complaint() = complaint;
+            *lock(&waits.complaint) = complaint;
             let needs_test = complaint.waiting_since.is_some() && !has_waiting_leaves;
             waits.needs_test.store(needs_test, Relaxed);
             let is_needed =

@@ -2,7 +2,9 @@
 
 use std::collections::HashMap;
 use std::hash::Hash;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
+
+use crate::mutex::lock;
 
 /// Two generations of at most `capacity` entries each.
 #[derive(Debug)]
@@ -31,15 +33,13 @@ impl<K: Eq + Hash, V: Clone> RecentCache<K, V> {
     }
 
     pub(crate) fn get(&self, key: &K) -> Option<V> {
-        let generations = self.generations.lock();
-        let generations = generations.unwrap_or_else(PoisonError::into_inner);
+        let generations = lock(&self.generations);
         let found = generations.young.get(key);
         found.or_else(|| generations.old.get(key)).cloned()
     }
 
     pub(crate) fn put(&self, key: K, value: V) {
-        let generations = self.generations.lock();
-        let mut generations = generations.unwrap_or_else(PoisonError::into_inner);
+        let mut generations = lock(&self.generations);
         if generations.young.len() >= self.capacity {
             generations.old = std::mem::take(&mut generations.young);
         }

@@ -2,9 +2,11 @@
 //! while they keep applying.
 
 use std::collections::VecDeque;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 
 use merkle::Hash;
+
+use crate::mutex::lock;
 
 /// How many digests are kept: those of some seconds of a busy headquarters, in 160 KiB.
 const CAPACITY: usize = 4_096;
@@ -19,7 +21,7 @@ pub(crate) struct RecentDigests {
 impl RecentDigests {
     /// The digest of the state after this entry, if it is still kept.
     pub(crate) fn after(&self, index: u64) -> Option<Hash> {
-        let digests = self.lock();
+        let digests = lock(&self.digests);
         let (first, _) = digests.front()?;
         let offset = usize::try_from(index.checked_sub(*first)?).ok()?;
         digests.get(offset).map(|(_, digest)| *digest)
@@ -27,7 +29,7 @@ impl RecentDigests {
 
     /// Adds the digests after these entries, which were applied in this order.
     pub(crate) fn applied(&self, entries: Vec<(u64, Hash)>) {
-        let mut digests = self.lock();
+        let mut digests = lock(&self.digests);
         for (index, digest) in entries {
             let follows = |(last, _): &(u64, Hash)| last.checked_add(1) == Some(index);
             // After a snapshot or a start, the indexes begin elsewhere.
@@ -39,10 +41,6 @@ impl RecentDigests {
             }
             digests.push_back((index, digest));
         }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, VecDeque<(u64, Hash)>> {
-        self.digests.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

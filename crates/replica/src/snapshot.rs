@@ -10,7 +10,7 @@
 
 use std::collections::BTreeSet;
 use std::io;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 use futures::stream::{self, BoxStream, Stream, StreamExt};
@@ -22,6 +22,7 @@ use proto::raft::{
 
 use crate::config::BlockingExecutor;
 use crate::error::RefusedMessage;
+use crate::mutex::lock;
 use crate::seams::{Image, ImageFile, Incoming, State};
 use crate::types::{LogId, SnapshotMeta, Vote};
 use crate::{membership, wire};
@@ -72,7 +73,7 @@ pub(crate) fn frames<I: Image>(
             Ok(Some(frame)) => Some((SnapshotFrame { frame: Some(frame) }, (sender, failure))),
             Ok(None) => None,
             Err(error) => {
-                *failure.lock().unwrap_or_else(PoisonError::into_inner) = Some(error);
+                *lock(&failure) = Some(error);
                 None
             }
         }

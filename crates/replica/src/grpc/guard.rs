@@ -6,7 +6,7 @@
 //! directories of sender and receiver are not those that the members list (`incarnations.rs`).
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use tonic::metadata::MetadataMap;
 use tonic::service::Interceptor;
@@ -17,6 +17,7 @@ use x509_parser::parse_x509_certificate;
 
 use super::incarnations::{self, Incarnations};
 use super::{FROM, FROM_INCARNATION, GENESIS, INCARNATION, TO, TO_INCARNATION};
+use crate::mutex::lock;
 
 /// Checks that the connection of a call was made with the certificate of node `from`. The error
 /// text says why not.
@@ -134,7 +135,7 @@ pub fn certificate_names(election: &str) -> CertificateCheck {
         let certificate = certificates
             .first()
             .ok_or("the caller has shown no certificate")?;
-        let mut accepted = accepted.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut accepted = lock(&accepted);
         if accepted.get(&from) == Some(certificate) {
             Ok(())
         } else if has_uri(certificate, &format!("{prefix}{from}")) {

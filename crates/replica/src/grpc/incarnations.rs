@@ -7,11 +7,12 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 
 use super::INCARNATION;
+use crate::mutex::lock;
 
 /// Returns the incarnation of a node's data directory according to the members, or `None` if the
 /// node is not known to be a member.
@@ -102,7 +103,7 @@ pub(super) struct MismatchLog(Mutex<BTreeMap<u64, String>>);
 
 impl MismatchLog {
     pub(super) fn log_once(&self, node: u64, expected: &str, found: &str) {
-        let mut logged = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut logged = lock(&self.0);
         if logged.get(&node).is_none_or(|last| last != found) {
             logged.insert(node, found.to_owned());
             tracing::error!(

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::error::Error as _;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -30,6 +30,7 @@ use super::{
     TO_INCARNATION,
 };
 use crate::error::Error;
+use crate::mutex::lock;
 use crate::peer_node::PeerNode;
 use crate::seams::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, Transport};
 
@@ -171,8 +172,8 @@ impl GrpcTransport {
 
     /// Uses these credentials for new calls. Calls in progress continue with the old ones.
     pub fn renew(&self, tls: &PeerTls) {
-        *self.0.tls() = client_config(tls);
-        self.0.cache().clear();
+        *lock(&self.0.tls) = client_config(tls);
+        lock(&self.0.cache).clear();
     }
 
     /// A client for calls outside consensus, on the current runtime. The caller sets the deadlines.
@@ -217,7 +218,7 @@ impl Channels {
     /// The channel to a node over a lane. Fails if the node's address or the credentials are
     /// invalid.
     fn channel(&self, ordinal: u64, node: &PeerNode, lane: Lane) -> Result<Channel, String> {
-        let mut channels = self.cache();
+        let mut channels = lock(&self.cache);
         if let Some(cached) = channels.get(&(ordinal, lane))
             && cached.address == node.peer_address
             && cached.name == node.name
@@ -244,7 +245,7 @@ impl Channels {
 
     fn endpoint(&self, node: &PeerNode, lane: Lane) -> Result<Endpoint, String> {
         let domain = format!("{}.{}", node.name, self.config.domain);
-        let tls = self.tls().clone().domain_name(domain);
+        let tls = lock(&self.tls).clone().domain_name(domain);
         let tls = tls.timeout(self.config.handshake_timeout);
         // How much of an answer may arrive before it is read. For requests, the receiver sets this
         // limit. The only large answer is a snapshot that this node has requested.
@@ -302,14 +303,6 @@ impl Channels {
             from_incarnation: incarnations::to_metadata(&self.config.incarnation),
             to_incarnation: incarnations::to_metadata(&node.incarnation),
         }
-    }
-
-    fn tls(&self) -> MutexGuard<'_, ClientTlsConfig> {
-        self.tls.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn cache(&self) -> MutexGuard<'_, BTreeMap<(u64, Lane), CachedChannel>> {
-        self.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Receives snapshots from a leader, and sends them to members that have lost their state.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use futures::stream::{self, BoxStream, Stream, StreamExt};
 use openraft::async_runtime::WatchReceiver;
@@ -11,6 +11,7 @@ use proto::raft;
 
 use super::Inbound;
 use crate::error::RefusedMessage;
+use crate::mutex::lock;
 use crate::seams::State;
 use crate::snapshot::{self, ReceivedSnapshot};
 use crate::types::{LogId, Snapshot, Vote};
@@ -110,10 +111,7 @@ impl<S: State> Inbound<S> {
             Arc::clone(&failure),
         );
         let failed = stream::once(async move {
-            let failed = failure
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .take();
+            let failed = lock(&failure).take();
             failed.map(|error| Err(RefusedMessage::Storage(error.to_string())))
         });
         Ok(frames
@@ -174,7 +172,7 @@ impl IncomingSnapshots {
     /// [`Notify`] fires when this snapshot is superseded. A node that begins again has given up its
     /// earlier transfer, which may hang on a broken connection until its deadline.
     fn begin(&self, from: u64) -> Option<Arc<Notify>> {
-        let mut sender = self.sender.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut sender = lock(&self.sender);
         if let Some(previous) = &*sender {
             if previous.from == from {
                 previous.superseded.notify_one();

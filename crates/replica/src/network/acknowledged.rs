@@ -1,11 +1,12 @@
 //! Tracks what the followers have acknowledged, and detects one that has lost it.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 use openraft::raft::AppendError;
 
 use super::unreachable;
+use crate::mutex::lock;
 use crate::types::{Appended, LeaderId, LogId, RpcError};
 
 /// How far each node has acknowledged that its log is on disk, under the current leader.
@@ -44,7 +45,7 @@ impl Acknowledged {
     }
 
     pub(super) fn raise(&self, node: u64, leader: LeaderId, log_id: LogId) {
-        let mut nodes = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut nodes = lock(&self.0);
         let acked = nodes.entry(node).or_insert(AckedLogId {
             leader,
             log_id,
@@ -61,7 +62,7 @@ impl Acknowledged {
     }
 
     fn is_regression(&self, node: u64, leader: LeaderId, at: LogId) -> bool {
-        let mut nodes = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut nodes = lock(&self.0);
         let Some(acked) = nodes.get_mut(&node) else {
             return false;
         };

@@ -6,10 +6,12 @@
 //! snapshot ten times without a pause and then five times a second.
 
 use std::iter;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use openraft::network::Backoff;
+
+use crate::mutex::lock;
 
 /// The pause between two attempts to reach a node.
 const RECONNECT_PAUSE: Duration = Duration::from_millis(100);
@@ -41,13 +43,13 @@ struct Pauses {
 impl SnapshotBackoff {
     /// The node could not be reached, so nothing was sent.
     pub(super) fn after_unreachable(&self) {
-        self.lock().next = RECONNECT_PAUSE;
+        lock(&self.0).next = RECONNECT_PAUSE;
     }
 
     /// A snapshot was sent, which took `spent`, and was not accepted. The pause is never shorter
     /// than `spent`, so that both sides have their network and disks free at least half of the time.
     pub(super) fn after_refusal(&self, spent: Duration) -> Duration {
-        let mut pauses = self.lock();
+        let mut pauses = lock(&self.0);
         let cap = spent.saturating_mul(PAUSE_FACTOR).clamp(MIN_CAP, MAX_CAP);
         pauses.backoff = pauses.backoff.saturating_mul(2).clamp(FIRST_PAUSE, cap);
         pauses.next = pauses.backoff.max(spent);
@@ -57,11 +59,7 @@ impl SnapshotBackoff {
     /// The pauses for openraft: one after each failure.
     pub(super) fn backoff(&self) -> Backoff {
         let pauses = self.clone();
-        Backoff::new(iter::from_fn(move || Some(pauses.lock().next)))
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Pauses> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        Backoff::new(iter::from_fn(move || Some(lock(&pauses.0).next)))
     }
 }
 

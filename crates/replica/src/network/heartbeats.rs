@@ -3,13 +3,14 @@
 //! openraft asks for a new stream for each heartbeat. Opening and closing it takes more messages
 //! than the heartbeat itself, and most of an idle node's processor time.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 
 use futures::StreamExt;
 use futures::channel::mpsc::{self, UnboundedSender};
 
 use super::follower::{Answers, Follower};
 use super::rpc_error;
+use crate::mutex::lock;
 use crate::seams::{Peer, PeerFailure};
 use crate::types::{AppendEntries, Appended, RpcError};
 
@@ -38,7 +39,7 @@ impl Heartbeats {
                 "the heartbeat stream has ended".to_owned(),
             ))
         };
-        let cached = self.lock().take();
+        let cached = lock(&self.0).take();
         let mut open = if let Some(open) = cached.filter(|open| !open.requests.is_closed()) {
             open.requests
                 .unbounded_send(heartbeat)
@@ -55,12 +56,8 @@ impl Heartbeats {
         let answer = open.answers.next().await.ok_or_else(ended_error)??;
         // A follower ends the stream after a request that it does not accept.
         if answer.is_ok() {
-            *self.lock() = Some(open);
+            *lock(&self.0) = Some(open);
         }
         Ok(answer)
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Option<OpenStream>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

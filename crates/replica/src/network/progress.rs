@@ -1,13 +1,14 @@
 //! Closes an append stream whose pending requests make no progress.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures::stream::{self, Stream, StreamExt};
 use tokio::time::{Instant, timeout_at};
 
 use super::{rpc_error, unreachable, unreadable};
+use crate::mutex::lock;
 use crate::seams::{AppendResponses, PeerFailure};
 use crate::types::{Appended, RpcError};
 use crate::wire;
@@ -84,7 +85,7 @@ impl AppendProgress {
     }
 
     pub(super) fn record_request(&self, bytes: usize) {
-        let mut in_flight = self.lock();
+        let mut in_flight = lock(&self.in_flight);
         if in_flight.requests.is_empty() {
             in_flight.since = Instant::now();
         }
@@ -92,28 +93,28 @@ impl AppendProgress {
     }
 
     fn record_answer(&self) {
-        let mut in_flight = self.lock();
+        let mut in_flight = lock(&self.in_flight);
         in_flight.requests.pop_front();
         in_flight.since = Instant::now();
     }
 
     pub(super) fn mark_ended(&self) {
-        self.lock().ended = true;
+        lock(&self.in_flight).ended = true;
     }
 
     /// Whether the requests have ended and each has its answer.
     fn all_answered(&self) -> bool {
-        let in_flight = self.lock();
+        let in_flight = lock(&self.in_flight);
         in_flight.ended && in_flight.requests.is_empty()
     }
 
     fn has_unanswered(&self) -> bool {
-        !self.lock().requests.is_empty()
+        !lock(&self.in_flight).requests.is_empty()
     }
 
     /// When to check the stream next. Without pending requests, that is only a repeated check.
     fn deadline(&self) -> Instant {
-        let in_flight = self.lock();
+        let in_flight = lock(&self.in_flight);
         let bytes: usize = in_flight.requests.iter().sum();
         let bytes = u64::try_from(bytes).unwrap_or(u64::MAX);
         let transfer_ms = bytes.saturating_mul(1000).checked_div(MIN_BYTES_PER_SECOND);
@@ -127,12 +128,6 @@ impl AppendProgress {
 
     fn is_overdue(&self) -> bool {
         self.has_unanswered() && self.deadline() <= Instant::now()
-    }
-
-    fn lock(&self) -> MutexGuard<'_, InFlight> {
-        self.in_flight
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
     }
 }
 

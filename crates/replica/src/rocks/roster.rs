@@ -1,11 +1,12 @@
 //! Keeps the roster in memory until a county or unit changes. The results are computed again for every report, and
 //! reading thousands of lines would take most of that time.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use caucus::Roster;
 
 use super::cache::Commits;
+use crate::mutex::lock;
 
 /// The roster that was read last, with the last commit that changed it.
 #[derive(Debug, Default)]
@@ -14,13 +15,13 @@ pub(super) struct RosterCache(Mutex<Option<(Commits, Arc<Roster>)>>);
 impl RosterCache {
     /// The kept roster, if this commit was the last that changed it.
     pub(super) fn get(&self, changed: Commits) -> Option<Arc<Roster>> {
-        let cached = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let cached = lock(&self.0);
         let (commits, roster) = cached.as_ref()?;
         (*commits == changed).then(|| Arc::clone(roster))
     }
 
     pub(super) fn put(&self, changed: Commits, roster: Arc<Roster>) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some((changed, roster));
+        *lock(&self.0) = Some((changed, roster));
     }
 }
 

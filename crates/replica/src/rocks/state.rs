@@ -9,7 +9,7 @@ use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 
@@ -24,6 +24,7 @@ use super::cache::{Commits, NotCached, TableCache};
 use super::roster::RosterCache;
 use super::unwritten::{Pending, Unwritten};
 use crate::machine::read_position;
+use crate::mutex::lock;
 use crate::recent::RecentCache;
 use crate::seams::{Image, ImageFile, Incoming, State};
 use crate::verified_lines::VerifiedLines;
@@ -133,17 +134,13 @@ impl RocksState {
         read(&frozen)
     }
 
-    fn current(&self) -> MutexGuard<'_, Option<RocksImage>> {
-        self.current.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Makes `image` the current one, unless a newer state was installed while it was made.
     fn set_if_newer(&self, image: &RocksImage) {
         let last_id = |image: &RocksImage| {
             let position = read_position(image.applied.clone());
             position.ok().and_then(|position| position.last_log_id)
         };
-        let mut current = self.current();
+        let mut current = lock(&self.current);
         if current.as_ref().and_then(last_id) <= last_id(image) {
             *current = Some(image.clone());
         }
@@ -333,7 +330,7 @@ impl State for RocksState {
     }
 
     fn image(&self) -> io::Result<Option<RocksImage>> {
-        Ok(self.current().clone())
+        Ok(lock(&self.current).clone())
     }
 
     fn receive(&self) -> io::Result<RocksIncoming> {

@@ -9,6 +9,8 @@ use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGua
 use bytes::Bytes;
 use ledger::{Changes, Row, Table, Value};
 
+use crate::mutex::lock;
+
 /// The unwritten commits of one state.
 #[derive(Debug, Default)]
 pub(super) struct Unwritten {
@@ -53,7 +55,7 @@ impl Unwritten {
         &self,
         write: impl FnOnce(Batch<'_>, &[u8]) -> Result<(), E>,
     ) -> Result<(), E> {
-        let _guard = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _guard = lock(&self.writing);
         let pending = self.read_lock().clone();
         let Some(applied) = pending.applied() else {
             return Ok(());
