@@ -18,6 +18,7 @@ use crate::error::Error;
 use crate::membership::MAX_NODES;
 use crate::peer_node::PeerNode;
 use crate::seams::State;
+use crate::types::LogId;
 use crate::{Replica, ReplicaStatus, Role};
 
 /// What happens to a voter that loses its vote.
@@ -78,8 +79,8 @@ impl<S: State> Replica<S> {
             return Ok(());
         }
         let change = ChangeMembers::ReplaceAllVoters(voters);
-        self.change(expected, change, former == FormerVoter::Follows)
-            .await
+        let retain = former == FormerVoter::Follows;
+        self.change(expected, change, retain).await
     }
 
     /// Removes a node without a vote.
@@ -106,13 +107,14 @@ impl<S: State> Replica<S> {
         retain: bool,
     ) -> Result<(), Error> {
         let raft = &self.inner.raft;
-        let current = *raft.metrics().borrow_watched().membership_config.log_id();
-        let overtaken = |current: Option<u64>| Error::Overtaken {
+        let last_change = || *raft.metrics().borrow_watched().membership_config.log_id();
+        let overtaken = |found: Option<LogId>| Error::Overtaken {
             expected,
-            found: current.unwrap_or_default(),
+            found: found.map_or(0, |found| found.index),
         };
+        let current = last_change();
         let Some(position) = current.filter(|current| current.index == expected) else {
-            return Err(overtaken(current.map(|current| current.index)));
+            return Err(overtaken(current));
         };
         let guard = Precondition::LastMembershipLogId {
             last_membership_log_id: Some(position),
@@ -133,12 +135,7 @@ impl<S: State> Replica<S> {
             Err(RaftError::APIError(
                 ClientWriteError::PreconditionFailed(_)
                 | ClientWriteError::ChangeMembershipError(ChangeMembershipError::InProgress(_)),
-            )) => {
-                let metrics = raft.metrics();
-                let metrics = metrics.borrow_watched();
-                let position = metrics.membership_config.log_id().as_ref();
-                Err(overtaken(position.map(|position| position.index)))
-            }
+            )) => Err(overtaken(last_change())),
             Err(RaftError::APIError(ClientWriteError::ChangeMembershipError(
                 ChangeMembershipError::UncommittedLeaderLog(_),
             ))) => Err(Error::Unavailable {
@@ -161,7 +158,7 @@ impl<S: State> Replica<S> {
     }
 
     /// The status, if this node leads.
-    fn leader_status(&self) -> Result<ReplicaStatus, Error> {
+    pub(crate) fn leader_status(&self) -> Result<ReplicaStatus, Error> {
         let status = self.status();
         if status.role == Role::Leader {
             return Ok(status);

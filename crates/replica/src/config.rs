@@ -124,9 +124,8 @@ impl ReplicaConfig {
     /// openraft's configuration for these settings.
     pub(crate) fn openraft(&self) -> Result<Config, Error> {
         if self.keep_entries < self.snapshot_every {
-            return Err(Error::Invalid {
-                what: "keep_entries must be at least snapshot_every".to_owned(),
-            });
+            let what = "keep_entries must be at least snapshot_every";
+            return Err(Error::invalid(what));
         }
         let config = Config {
             cluster_name: self.cluster.clone(),

@@ -54,6 +54,11 @@ fn leader_text(hint: Option<u64>) -> String {
 }
 
 impl Error {
+    pub(crate) fn invalid(what: impl Display) -> Self {
+        let what = what.to_string();
+        Self::Invalid { what }
+    }
+
     pub(crate) fn fatal(cause: impl Display) -> Self {
         Self::Fatal {
             what: cause.to_string(),

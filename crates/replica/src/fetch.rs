@@ -11,6 +11,7 @@
 //! The node fetches the state before it takes part. If the leader sent it, openraft would need a log that has forgotten
 //! entries which it acknowledged.
 
+use std::io;
 use std::sync::Arc;
 
 use openraft::async_runtime::WatchReceiver;
@@ -79,11 +80,8 @@ pub fn other_members<L: Log>(log: &L, own_id: u64) -> Result<Option<Vec<(u64, Pe
     };
     let members = wire::members_from_bytes(members).map_err(Error::fatal)?;
     let peers = members.nodes().filter(|(ordinal, _)| **ordinal != own_id);
-    Ok(Some(
-        peers
-            .map(|(ordinal, node)| (*ordinal, node.clone()))
-            .collect(),
-    ))
+    let peers = peers.map(|(ordinal, node)| (*ordinal, node.clone()));
+    Ok(Some(peers.collect()))
 }
 
 /// The index of the last entry that the log or the state has; zero if there is none.
@@ -149,39 +147,30 @@ async fn fetch<L: Log, S: State>(
         .await
         .unwrap_or_else(|_| Err(FetchFailure::Peer("it took too long".to_owned())))?;
     let (last, image) = (received.header, received.image);
-    drop_contradicted(config, log, last)
-        .await
-        .map_err(|error| FetchFailure::Local(Error::fatal(error)))?;
+    let fatal = |error| FetchFailure::Local(Error::fatal(error));
+    drop_contradicted(config, log, last).await.map_err(fatal)?;
     let state = Arc::clone(state);
     let installing = config.blocking.run(move || state.install(image));
-    installing
-        .await
-        .map_err(|error| FetchFailure::Local(Error::fatal(error)))?;
+    installing.await.map_err(fatal)?;
     Ok(last)
 }
 
 /// Truncates the log if it has another entry at the position of `last`, which is committed. This
 /// happens before the snapshot is installed, because a node whose state and log contradict each
 /// other would not start. The dropped entries were never committed.
-async fn drop_contradicted<L: Log>(
-    config: &ReplicaConfig,
-    log: &L,
-    last: LogId,
-) -> std::io::Result<()> {
+async fn drop_contradicted<L: Log>(config: &ReplicaConfig, log: &L, last: LogId) -> io::Result<()> {
     let range = last.index..last.index.saturating_add(1);
     let records = log.read(range, usize::MAX).await?;
     let Some(record) = records.into_iter().next() else {
         return Ok(());
     };
-    let entry = wire::entry_from_bytes(record.bytes).map_err(std::io::Error::other)?;
+    let entry = wire::entry_from_bytes(record.bytes).map_err(io::Error::other)?;
     if entry.log_id == last {
         return Ok(());
     }
-    let last_kept = last.index.checked_sub(1);
-    log.truncate_after(last_kept).await?;
-    config
-        .observer
-        .on_event(&Event::Truncated { index: last_kept });
+    let index = last.index.checked_sub(1);
+    log.truncate_after(index).await?;
+    config.observer.on_event(&Event::Truncated { index });
     Ok(())
 }
 

@@ -50,9 +50,7 @@ impl FlushTimes {
     pub(crate) fn typical(&self) -> Duration {
         let flushes = lock(&self.0);
         let [earlier, last] = flushes.durations;
-        let last_end = flushes
-            .last_end
-            .filter(|last_end| last_end.elapsed() < MAX_AGE);
+        let last_end = flushes.last_end.filter(|at| at.elapsed() < MAX_AGE);
         last_end.map_or(Duration::ZERO, |_| earlier.min(last))
     }
 }

@@ -28,13 +28,7 @@ impl<S: State> Replica<S> {
     /// do this. It refuses a voter that cannot lead, or whose disk is slow.
     pub async fn transfer_leadership_to(&self, target: u64) -> Result<(), Error> {
         self.inner.links.wait_until_fit(target).await;
-        let (status, links) = (self.status(), self.links());
-        if status.role != Role::Leader {
-            let is_other = |leader: &u64| *leader != status.ordinal;
-            return Err(Error::NotLeader {
-                hint: status.leader.filter(is_other),
-            });
-        }
+        let (status, links) = (self.leader_status()?, self.links());
         let slow_message = || {
             let milliseconds = links.flush_time(target).as_millis();
             format!(
@@ -82,10 +76,8 @@ impl<S: State> Replica<S> {
     /// The newest leader of a later term. A node with a stalled disk cannot save the new vote, so it
     /// learns this only from the probes.
     fn leader_after(&self, term: u64) -> Option<u64> {
-        let (own_vote, links) = (
-            self.inner.raft.metrics().borrow_watched().vote,
-            self.links(),
-        );
+        let own_vote = self.inner.raft.metrics().borrow_watched().vote;
+        let links = self.links();
         let is_later = |vote: &Vote| vote.committed && vote.leader_id.term > term;
         let later_votes = links.votes().chain([own_vote]).filter(is_later);
         Some(later_votes.map(|vote| vote.leader_id).max()?.node_id)

@@ -18,7 +18,7 @@ use proto::raft;
 use self::snapshots::IncomingSnapshots;
 use crate::codec::MAX_COMMAND_BYTES;
 use crate::config::{BlockingExecutor, ReplicaConfig};
-use crate::error::RefusedMessage;
+use crate::error::RefusedMessage::{self, Invalid};
 use crate::links::{self, Links};
 use crate::machine::Raft;
 use crate::membership;
@@ -28,7 +28,7 @@ use crate::seeds::Seeds;
 use crate::torn_log::TornLogRecovery;
 use crate::types::{AppendEntries, LogId, Payload, Vote};
 use crate::watermark::DurableWatermark;
-use crate::wire::{self, Unreadable};
+use crate::wire;
 
 /// The receiving side of a replica. `from` is always the ordinal that the caller has
 /// authenticated, never one that a message claims.
@@ -99,7 +99,7 @@ impl<S: State> Inbound<S> {
         from: u64,
         request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, RefusedMessage> {
-        let request = wire::decode_vote_request(request, || self.own_vote()).map_err(unreadable)?;
+        let request = wire::decode_vote_request(request, || self.own_vote())?;
         self.check_candidate(from, &request.vote)?;
         self.check_links(&request.vote)?;
         let answer = self.seeds.scope(self.raft.vote(request)).await;
@@ -113,7 +113,7 @@ impl<S: State> Inbound<S> {
         from: u64,
         request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, RefusedMessage> {
-        let request = wire::decode_vote_request(request, || self.own_vote()).map_err(unreadable)?;
+        let request = wire::decode_vote_request(request, || self.own_vote())?;
         self.check_candidate(from, &request.vote)?;
         let answer = self.seeds.scope(self.raft.pre_vote(request)).await;
         let mut answer = answer.map_err(|_| RefusedMessage::Stopped)?;
@@ -146,12 +146,10 @@ impl<S: State> Inbound<S> {
 
     fn check_candidate(&self, from: u64, vote: &Vote) -> Result<(), RefusedMessage> {
         if from == self.ordinal {
-            return Err(RefusedMessage::Invalid("this node called itself"));
+            return Err(Invalid("this node called itself"));
         }
         if vote.committed || vote.leader_id.node_id != from {
-            return Err(RefusedMessage::Invalid(
-                "a candidate that names another node",
-            ));
+            return Err(Invalid("a candidate that names another node"));
         }
         if self.torn_log.is_torn() {
             return Err(RefusedMessage::TornLog);
@@ -170,7 +168,7 @@ impl<S: State> Inbound<S> {
         E: Display + Send + 'static,
     {
         if from == self.ordinal {
-            let refused = Err(RefusedMessage::Invalid("this node called itself"));
+            let refused = Err(Invalid("this node called itself"));
             return stream::iter([refused]).boxed();
         }
         let refused = Arc::new(Mutex::new(None));
@@ -220,7 +218,7 @@ impl<S: State> Inbound<S> {
             older.iter().all(is_own)
         });
         let agrees = agrees.await.map_err(|_| RefusedMessage::Stopped)?;
-        let conflict = RefusedMessage::Invalid("entries that contradict committed ones");
+        let conflict = Invalid("entries that contradict committed ones");
         agrees.then_some(request).ok_or(conflict)
     }
 
@@ -233,9 +231,8 @@ impl<S: State> Inbound<S> {
         let open_stream = async move { raft.stream_append(requests).boxed() };
         let open_stream = self.seeds.scope(open_stream);
         stream::once(open_stream).flatten().map(|answer| {
-            answer
-                .map(|answer| wire::encode_appended(&answer))
-                .map_err(|_| RefusedMessage::Stopped)
+            let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
+            Ok(wire::encode_appended(&answer))
         })
     }
 
@@ -246,12 +243,10 @@ impl<S: State> Inbound<S> {
         from: u64,
         request: raft::TransferLeaderRequest,
     ) -> Result<raft::TransferLeaderResponse, RefusedMessage> {
-        let request = wire::decode_transfer(request).map_err(unreadable)?;
+        let request = wire::decode_transfer(request)?;
         let vote = request.from_leader();
         if from == self.ordinal || !vote.committed || vote.leader_id.node_id != from {
-            return Err(RefusedMessage::Invalid(
-                "an offer from a node that does not lead",
-            ));
+            return Err(Invalid("an offer from a node that does not lead"));
         }
         let offer = self.raft.handle_transfer_leader(request);
         let answer = self.seeds.scope(offer).await;
@@ -260,36 +255,26 @@ impl<S: State> Inbound<S> {
     }
 }
 
-fn unreadable(error: Unreadable) -> RefusedMessage {
-    RefusedMessage::Invalid(error.0)
-}
-
 /// Checks an append request: the leader's own vote, entries without a gap that continue `previous`,
 /// none of a later leader, each with a valid payload.
 fn check_append(from: u64, request: raft::AppendRequest) -> Result<AppendEntries, RefusedMessage> {
-    let request = wire::decode_append(request).map_err(unreadable)?;
+    let request = wire::decode_append(request)?;
     let leader = request.vote.leader_id;
     if !request.vote.committed || leader.node_id != from {
-        return Err(RefusedMessage::Invalid(
-            "entries from a node that does not lead",
-        ));
+        return Err(Invalid("entries from a node that does not lead"));
     }
-    let committed_later = request
-        .leader_commit
-        .is_some_and(|commit| commit.leader_id > leader);
-    if committed_later {
-        return Err(RefusedMessage::Invalid("a commit of a later leader"));
+    let commit = request.leader_commit;
+    if commit.is_some_and(|commit| commit.leader_id > leader) {
+        return Err(Invalid("a commit of a later leader"));
     }
     let mut previous = request.prev_log_id;
     if previous.is_some_and(|log_id| log_id.leader_id > leader) {
-        return Err(RefusedMessage::Invalid(
-            "entries after those of a later leader",
-        ));
+        return Err(Invalid("entries after those of a later leader"));
     }
     for entry in &request.entries {
         check_sequence(previous, entry.log_id)?;
         if entry.log_id.leader_id > leader {
-            return Err(RefusedMessage::Invalid("an entry of a later leader"));
+            return Err(Invalid("an entry of a later leader"));
         }
         check_payload(&entry.payload)?;
         previous = Some(entry.log_id);
@@ -298,17 +283,12 @@ fn check_append(from: u64, request: raft::AppendRequest) -> Result<AppendEntries
 }
 
 fn check_sequence(previous: Option<LogId>, log_id: LogId) -> Result<(), RefusedMessage> {
-    let index = match previous {
-        None => Some(0),
-        Some(previous) => previous.index.checked_add(1),
-    };
+    let index = previous.map_or(Some(0), |previous| previous.index.checked_add(1));
     if Some(log_id.index) != index {
-        return Err(RefusedMessage::Invalid("a gap in the entries"));
+        return Err(Invalid("a gap in the entries"));
     }
     if previous.is_some_and(|previous| previous.leader_id > log_id.leader_id) {
-        return Err(RefusedMessage::Invalid(
-            "an entry of an earlier leader than before",
-        ));
+        return Err(Invalid("an entry of an earlier leader than before"));
     }
     Ok(())
 }
@@ -316,12 +296,12 @@ fn check_sequence(previous: Option<LogId>, log_id: LogId) -> Result<(), RefusedM
 fn check_payload(payload: &Payload) -> Result<(), RefusedMessage> {
     match payload {
         Payload::Normal(command) if command.0.len() > MAX_COMMAND_BYTES => {
-            Err(RefusedMessage::Invalid("a command that is too large"))
+            Err(Invalid("a command that is too large"))
         }
         Payload::Blank | Payload::Normal(_) => Ok(()),
         Payload::Membership(membership) => match membership::find_problem(membership) {
             None => Ok(()),
-            Some(problem) => Err(RefusedMessage::Invalid(problem)),
+            Some(problem) => Err(Invalid(problem)),
         },
     }
 }

@@ -180,15 +180,12 @@ impl<S: State> Replica<S> {
         let raft = seeds.scope(Box::pin(building)).await;
         let raft = raft.map_err(Error::fatal)?;
         let (status, reporter) = status::report(&raft, Arc::clone(&config.observer));
+        let probing = links::run(Arc::clone(&links), raft.clone(), Arc::clone(&transport));
         let mut tasks = vec![
             reporter,
             tokio::spawn(fetch::save_members(raft.clone(), Arc::clone(&log))),
             tokio::spawn(Arc::clone(&candidacy).run(raft.clone())),
-            tokio::spawn(links::run(
-                Arc::clone(&links),
-                raft.clone(),
-                Arc::clone(&transport),
-            )),
+            tokio::spawn(probing),
         ];
         if torn_log.is_torn() {
             let (raft, config, torn_log) = (raft.clone(), config.clone(), Arc::clone(&torn_log));
@@ -224,9 +221,7 @@ impl<S: State> Replica<S> {
         let call = self.inner.raft.initialize(nodes);
         match self.inner.seeds.scope(call).await {
             Ok(()) => Ok(()),
-            Err(RaftError::APIError(error)) => Err(Error::Invalid {
-                what: error.to_string(),
-            }),
+            Err(RaftError::APIError(error)) => Err(Error::invalid(error)),
             Err(RaftError::Fatal(fatal)) => Err(Error::fatal(fatal)),
         }
     }

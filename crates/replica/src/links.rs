@@ -143,13 +143,10 @@ impl Links {
         let mut state = lock(&self.state);
         change(&mut state);
         let max_age = self.period.saturating_mul(MAX_FAILURES);
-        state
-            .peer_reports
-            .retain(|_, (_, at)| at.elapsed() < max_age);
-        let peer_reports = state.peer_reports.iter();
-        let mut reports: BTreeMap<_, _> = peer_reports
-            .map(|(node, (it, _))| (*node, it.clone()))
-            .collect();
+        let peer_reports = &mut state.peer_reports;
+        peer_reports.retain(|_, (_, at)| at.elapsed() < max_age);
+        let reports = peer_reports.iter().map(|(id, (it, _))| (*id, it.clone()));
+        let mut reports: BTreeMap<_, _> = reports.collect();
         reports.insert(self.ordinal, self.own_report(&state));
         let voters = state.membership.get_joint_config().clone();
         let map = Arc::new(LinkMap::new(voters, reports));
@@ -166,11 +163,8 @@ impl Links {
     fn own_report(&self, state: &LinkState) -> Report {
         let unreached = state.failures.iter().filter(|(_, it)| **it >= MAX_FAILURES);
         let peer_reports = state.peer_reports.iter();
+        let unable = peer_reports.clone().filter(|(_, (it, _))| !it.is_able());
         let unreached_by = peer_reports.filter(|(_, (it, _))| it.unreached.contains(&self.ordinal));
-        let unable = state
-            .peer_reports
-            .iter()
-            .filter(|(_, (it, _))| !it.is_able());
         let mut work = match state.work {
             Some((_, at)) if at.elapsed() > self.period.saturating_mul(2) => WorkReport {
                 is_unfit: true,

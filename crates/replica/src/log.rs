@@ -66,13 +66,6 @@ impl<L: Log> LogStore<L> {
         }
     }
 
-    fn vote(&self) -> io::Result<Option<Vote>> {
-        self.log
-            .fact(Fact::Vote)?
-            .map(|bytes| wire::vote_from_bytes(bytes).map_err(corrupt))
-            .transpose()
-    }
-
     async fn entries(&self, range: Range<u64>, max_bytes: usize) -> io::Result<Vec<Entry>> {
         if range.is_empty() {
             return Ok(Vec::new());
@@ -167,7 +160,8 @@ impl<L: Log> RaftLogReader<TypeConfig> for LogStore<L> {
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
-        self.vote()
+        let vote = self.log.fact(Fact::Vote)?.map(wire::vote_from_bytes);
+        vote.transpose().map_err(corrupt)
     }
 }
 
@@ -176,21 +170,16 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
 
     async fn get_log_state(&mut self) -> io::Result<LogState<TypeConfig>> {
         let bounds = self.log.bounds()?;
-        let purged = bounds
-            .purged
-            .map(|label| wire::log_id_from_bytes(label).map_err(corrupt))
-            .transpose()?;
-        let last = match bounds.last {
-            None => purged,
-            Some(Position { index, .. }) => {
-                let end = index.saturating_add(1);
-                let last = self.entries(index..end, usize::MAX).await?;
-                last.last().map(|entry| entry.log_id).or(purged)
-            }
-        };
+        let purged = bounds.purged.map(wire::log_id_from_bytes);
+        let purged = purged.transpose().map_err(corrupt)?;
+        let mut last = None;
+        if let Some(Position { index, .. }) = bounds.last {
+            let range = index..index.saturating_add(1);
+            last = self.entries(range, usize::MAX).await?.pop();
+        }
         Ok(LogState {
             last_purged_log_id: purged,
-            last_log_id: last,
+            last_log_id: last.map(|entry| entry.log_id).or(purged),
         })
     }
 
@@ -224,10 +213,8 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
     }
 
     async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
-        self.log
-            .fact(Fact::Committed)?
-            .map(|bytes| wire::log_id_from_bytes(bytes).map_err(corrupt))
-            .transpose()
+        let committed = self.log.fact(Fact::Committed)?.map(wire::log_id_from_bytes);
+        committed.transpose().map_err(corrupt)
     }
 
     async fn append<I>(&mut self, entries: I, callback: IOFlushed<TypeConfig>) -> io::Result<()>

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::{Stream, StreamExt};
-use openraft::storage::{ApplyResponder, EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
+use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use tokio::time::Instant;
 
 use ledger::{Overlay, RuleLevel, Tables, View};
@@ -76,8 +76,7 @@ impl<S: State> Machine<S> {
     }
 
     async fn run_step(&self, chunk: Vec<EntryResponder<TypeConfig>>) -> io::Result<()> {
-        let (entries, responders): (Vec<Entry>, Vec<Option<ApplyResponder<TypeConfig>>>) =
-            chunk.into_iter().unzip();
+        let (entries, responders): (Vec<_>, Vec<_>) = chunk.into_iter().unzip();
         let started = Instant::now();
         let count = entries.len();
         let state = Arc::clone(&self.state);
@@ -180,10 +179,8 @@ pub(crate) fn read_position(label: Option<Bytes>) -> io::Result<SnapshotMeta> {
         return Ok(SnapshotMeta::default());
     };
     wire::applied_from_bytes(bytes).map_err(|unreadable| {
-        io::Error::new(
-            io::ErrorKind::InvalidData,
-            format!("cannot read the state's position: {unreadable}"),
-        )
+        let what = format!("cannot read the state's position: {unreadable}");
+        io::Error::new(io::ErrorKind::InvalidData, what)
     })
 }
 
@@ -246,18 +243,14 @@ impl<S: State> RaftStateMachine<TypeConfig> for Machine<S> {
         // `_meta` was read from `image.applied()`: a received image is checked against it before
         // openraft gets the image.
         let state = Arc::clone(&self.state);
-        let progress = self
-            .blocking
-            .run(move || {
-                state.install(image)?;
-                progress(&*state)
-            })
-            .await?;
+        let installing = self.blocking.run(move || {
+            state.install(image)?;
+            progress(&*state)
+        });
+        let progress = installing.await?;
         if let Some(index) = progress.log_index {
-            self.observer.on_event(&Event::Installed {
-                index,
-                size: progress.tree_size,
-            });
+            let size = progress.tree_size;
+            self.observer.on_event(&Event::Installed { index, size });
         }
         self.watermark.installed(progress);
         Ok(())
@@ -286,11 +279,10 @@ impl<S: State> RaftSnapshotBuilder<TypeConfig> for SnapshotWriter<S> {
         let state = Arc::clone(&self.state);
         let image = self.blocking.run(move || state.freeze()).await?;
         let snapshot = snapshot_of(image)?;
-        if let Some(last) = snapshot.meta.last_log_id {
+        if let Some(LogId { index, .. }) = snapshot.meta.last_log_id {
             // The copy may contain a step that is committed but not yet announced.
-            self.watermark.until_applied(last.index).await;
-            self.observer
-                .on_event(&Event::Snapshot { index: last.index });
+            self.watermark.until_applied(index).await;
+            self.observer.on_event(&Event::Snapshot { index });
         }
         Ok(snapshot)
     }

@@ -24,12 +24,10 @@ pub struct Members {
 
 impl From<&Membership> for Members {
     fn from(membership: &Membership) -> Self {
+        let nodes = membership.nodes();
         Self {
             voters: membership.voter_ids().collect(),
-            nodes: membership
-                .nodes()
-                .map(|(ordinal, node)| (*ordinal, node.clone()))
-                .collect(),
+            nodes: nodes.map(|(id, node)| (*id, node.clone())).collect(),
         }
     }
 }
@@ -37,22 +35,21 @@ impl From<&Membership> for Members {
 /// Checks the first membership of a cluster: `ordinal` must be a member, the number of voters odd,
 /// and no name or peer address may occur twice.
 pub(crate) fn check_first(ordinal: u64, nodes: &BTreeMap<u64, PeerNode>) -> Result<(), Error> {
-    let invalid = |what: &str| Error::Invalid {
-        what: what.to_owned(),
-    };
     if !nodes.contains_key(&ordinal) {
-        return Err(invalid("this node is not among the first members"));
+        return Err(Error::invalid("this node is not among the first members"));
     }
     if nodes.len() > MAX_NODES || nodes.len().is_multiple_of(2) {
-        return Err(invalid("a cluster begins with 1, 3, 5, 7 or 9 nodes"));
+        return Err(Error::invalid(
+            "a cluster begins with 1, 3, 5, 7 or 9 nodes",
+        ));
     }
     if let Some(problem) = nodes.values().find_map(PeerNode::problem) {
-        return Err(invalid(problem));
+        return Err(Error::invalid(problem));
     }
     let names: BTreeSet<_> = nodes.values().map(|node| &node.name).collect();
     let addresses: BTreeSet<_> = nodes.values().map(|node| &node.peer_address).collect();
     if names.len() < nodes.len() || addresses.len() < nodes.len() {
-        return Err(invalid("two nodes share a name or a peer address"));
+        return Err(Error::invalid("two nodes share a name or a peer address"));
     }
     Ok(())
 }

@@ -171,8 +171,8 @@ fn unreachable(what: impl Display) -> RpcError {
     RpcError::Unreachable(Unreachable::from_string(what))
 }
 
-fn unreadable(error: &Unreadable) -> RpcError {
-    RpcError::Network(NetworkError::new(error))
+fn unreadable(error: Unreadable) -> RpcError {
+    RpcError::Network(NetworkError::new(&error))
 }
 
 impl<P: Peer, S: State> NetVote<TypeConfig> for PeerLink<P, S> {
@@ -190,7 +190,7 @@ impl<P: Peer, S: State> NetVote<TypeConfig> for PeerLink<P, S> {
         if start.elapsed() > limit {
             return Err(self.timeout_error(limit, RPCTypes::Vote));
         }
-        wire::decode_vote_response(answer).map_err(|error| unreadable(&error))
+        wire::decode_vote_response(answer).map_err(unreadable)
     }
 
     async fn pre_vote(
@@ -198,11 +198,10 @@ impl<P: Peer, S: State> NetVote<TypeConfig> for PeerLink<P, S> {
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
+        let limit = option.hard_ttl();
         let answer = self.control.pre_vote(wire::encode_vote_request(&request));
-        let answer = self
-            .with_timeout(option.hard_ttl(), RPCTypes::Vote, answer)
-            .await?;
-        wire::decode_vote_response(answer).map_err(|error| unreadable(&error))
+        let answer = self.with_timeout(limit, RPCTypes::Vote, answer).await?;
+        wire::decode_vote_response(answer).map_err(unreadable)
     }
 }
 
@@ -212,14 +211,11 @@ impl<P: Peer, S: State> NetTransferLeader<TypeConfig> for PeerLink<P, S> {
         request: TransferLeaderRequest<TypeConfig>,
         _option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RpcError> {
-        let limit = self.settings.vote_deadline;
-        let answer = self
-            .control
-            .transfer_leader(wire::encode_transfer(&request));
-        let answer = self
-            .with_timeout(limit, RPCTypes::TransferLeader, answer)
-            .await?;
-        wire::decode_transferred(answer).map_err(|error| unreadable(&error))
+        let (limit, action) = (self.settings.vote_deadline, RPCTypes::TransferLeader);
+        let request = wire::encode_transfer(&request);
+        let answer = self.control.transfer_leader(request);
+        let answer = self.with_timeout(limit, action, answer).await?;
+        wire::decode_transferred(answer).map_err(unreadable)
     }
 }
 
@@ -270,12 +266,8 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
         let header = snapshot::header(Some(&vote), &snapshot.meta);
         let last = snapshot.meta.last_log_id;
         let failure = ErrorSlot::default();
-        let frames = snapshot::frames(
-            header,
-            snapshot.snapshot,
-            self.settings.blocking,
-            Arc::clone(&failure),
-        );
+        let (image, blocking) = (snapshot.snapshot, self.settings.blocking);
+        let frames = snapshot::frames(header, image, blocking, Arc::clone(&failure));
         let start = Instant::now();
         let sending = timeout(option.hard_ttl(), self.stream.snapshot(frames));
         let answer = match future::select(pin!(sending), pin!(cancel)).await {
@@ -286,29 +278,17 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
         if let Some(error) = read_error {
             // This node's own image cannot be read. That is not the follower's fault, and it is
             // final.
-            return Err(StorageError::from_io_error(
-                ErrorSubject::Snapshot(None),
-                ErrorVerb::Read,
-                error,
-            )
-            .into());
+            let subject = ErrorSubject::Snapshot(None);
+            return Err(StorageError::from_io_error(subject, ErrorVerb::Read, error).into());
         }
+        let broken = |why: &str| PeerFailure::Broken(why.to_owned());
         let answer = answer
-            .unwrap_or_else(|_| {
-                Err(PeerFailure::Broken(
-                    "it was not accepted in time".to_owned(),
-                ))
-            })
-            .and_then(|answer| {
-                wire::decode_vote(answer.vote)
-                    .map_err(|error| PeerFailure::Broken(error.to_string()))
-            })
+            .unwrap_or_else(|_| Err(broken("it was not accepted in time")))
+            .and_then(|answer| wire::decode_vote(answer.vote).map_err(|error| broken(error.0)))
             .map_err(|error| self.snapshot_error(&error, start.elapsed()))?;
         if let (Some(last), true) = (last, answer == vote) {
-            let follower = &self.follower;
-            follower
-                .acknowledged
-                .raise(follower.ordinal, vote.leader_id, last);
+            let to = self.follower.ordinal;
+            self.follower.acknowledged.raise(to, vote.leader_id, last);
         }
         Ok(SnapshotResponse::new(answer))
     }

@@ -107,6 +107,7 @@ impl<S: State> Replica<S> {
     async fn watch_work(&self, receipts: &impl Receipts) {
         let (waits, links) = (&self.inner.waits, &self.inner.links);
         let period = self.inner.config.probe_period;
+        let interval = period / CHECKS_PER_PERIOD;
         let (mut last_checkpoint, mut last_applied, mut stalled_checks) = (None, None, 0_u32);
         let mut leaderless_checks = 0_u32;
         loop {
@@ -137,12 +138,7 @@ impl<S: State> Replica<S> {
             }
             let max_wait = (period + links.flushes.delay().min(STALL_LIMIT)) * WAIT_PERIODS;
             let leader = leader.filter(|leader| *leader != own_id);
-            complaint.advance(
-                period / CHECKS_PER_PERIOD,
-                max_wait,
-                (leader, term),
-                map.deposed,
-            );
+            complaint.advance(interval, max_wait, (leader, term), map.deposed);
             *lock(&waits.complaint) = complaint;
             let needs_test = complaint.waiting_since.is_some() && !has_waiting_leaves;
             waits.needs_test.store(needs_test, Relaxed);
@@ -157,7 +153,7 @@ impl<S: State> Replica<S> {
                 accused: complaint.accused,
                 is_unfit: stalled_checks > CHECKS_PER_PERIOD || !can_lead,
             });
-            sleep(period / CHECKS_PER_PERIOD).await;
+            sleep(interval).await;
         }
     }
 

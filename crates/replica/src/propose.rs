@@ -68,9 +68,7 @@ impl<S: State> Replica<S> {
     }
 
     async fn propose_bytes(&self, bytes: Result<Bytes, codec::CodecError>) -> Result<Reply, Error> {
-        let bytes = bytes.map_err(|error| Error::Invalid {
-            what: error.to_string(),
-        })?;
+        let bytes = bytes.map_err(Error::invalid)?;
         let deadline = deadline_for(bytes.len(), self.inner.config.proposal_deadline);
         let (command, raft) = (CommandBytes(bytes), &self.inner.raft);
         let writing = Box::pin(self.write(|| raft.client_write(command.clone())));
@@ -125,9 +123,7 @@ impl<S: State> Replica<S> {
                 what: "leadership changed before the command was committed",
             },
             error @ (ClientWriteError::ChangeMembershipError(_)
-            | ClientWriteError::PreconditionFailed(_)) => Error::Invalid {
-                what: error.to_string(),
-            },
+            | ClientWriteError::PreconditionFailed(_)) => Error::invalid(error),
         }
     }
 }

@@ -17,19 +17,12 @@ use proto::raft;
 
 use crate::peer_node::PeerNode;
 
-/// A position in the log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Position {
-    /// The index; the first entry of a cluster has 0.
-    pub index: u64,
-    /// The term of the leader that wrote the entry; never falls from one entry to the next.
-    pub term: u64,
-}
+pub use store::Position;
 
 /// One entry as the log stores it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Record {
-    /// Its position.
+    /// Its position. The term never falls from one entry to the next.
     pub position: Position,
     /// The encoded `tally.raft.v1.Entry`.
     pub bytes: Bytes,

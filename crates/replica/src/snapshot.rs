@@ -21,7 +21,7 @@ use proto::raft::{
 };
 
 use crate::config::BlockingExecutor;
-use crate::error::RefusedMessage;
+use crate::error::RefusedMessage::{self, Invalid};
 use crate::mutex::lock;
 use crate::seams::{Image, ImageFile, Incoming, State};
 use crate::types::{LogId, SnapshotMeta, Vote};
@@ -66,6 +66,8 @@ pub(crate) fn frames<I: Image>(
     let sender = SnapshotSender {
         image,
         blocking,
+        files: Vec::new().into_iter(),
+        sent: 0,
         stage: Stage::Header(header),
     };
     stream::unfold((sender, failure), |(mut sender, failure)| async move {
@@ -84,24 +86,18 @@ pub(crate) fn frames<I: Image>(
 struct SnapshotSender<I> {
     image: I,
     blocking: BlockingExecutor,
+    /// The files that have not begun.
+    files: std::vec::IntoIter<ImageFile>,
+    /// How many files have ended.
+    sent: u32,
     stage: Stage,
 }
 
 enum Stage {
     Header(SnapshotHeader),
-    /// Between files, after `sent` of them.
-    BetweenFiles {
-        files: std::vec::IntoIter<ImageFile>,
-        sent: u32,
-    },
-    /// Within a file, after `offset` of its bytes.
-    InFile {
-        file: ImageFile,
-        offset: u64,
-        hash: Sha256,
-        files: std::vec::IntoIter<ImageFile>,
-        sent: u32,
-    },
+    BetweenFiles,
+    /// Within a file, after this many of its bytes, with their hash.
+    InFile(ImageFile, u64, Sha256),
     Done,
 }
 
@@ -112,54 +108,32 @@ impl<I: Image> SnapshotSender<I> {
             Stage::Header(header) => {
                 let image = self.image.clone();
                 let files = self.blocking.run(move || image.files()).await?;
-                self.stage = Stage::BetweenFiles {
-                    files: files.into_iter(),
-                    sent: 0,
-                };
+                self.files = files.into_iter();
+                self.stage = Stage::BetweenFiles;
                 Ok(Some(Frame::Header(header)))
             }
-            Stage::BetweenFiles { mut files, sent } => {
-                let Some(file) = files.next() else {
-                    return Ok(Some(Frame::End(SnapshotEnd { files: sent })));
+            Stage::BetweenFiles => {
+                let Some(file) = self.files.next() else {
+                    return Ok(Some(Frame::End(SnapshotEnd { files: self.sent })));
                 };
                 let frame = Frame::File(FileStart {
                     name: file.name.clone(),
                     size_bytes: file.bytes,
                 });
-                self.stage = Stage::InFile {
-                    file,
-                    offset: 0,
-                    hash: Sha256::new(),
-                    files,
-                    sent,
-                };
+                self.stage = Stage::InFile(file, 0, Sha256::new());
                 Ok(Some(frame))
             }
-            Stage::InFile {
-                file,
-                offset,
-                mut hash,
-                files,
-                sent,
-            } => {
+            Stage::InFile(file, offset, mut hash) => {
                 if offset == file.bytes {
-                    self.stage = Stage::BetweenFiles {
-                        files,
-                        sent: sent.saturating_add(1),
-                    };
+                    self.sent = self.sent.saturating_add(1);
+                    self.stage = Stage::BetweenFiles;
                     let sha256 = Bytes::copy_from_slice(&hash.finalize());
                     return Ok(Some(Frame::FileEnd(FileEnd { sha256 })));
                 }
                 let chunk = self.chunk(&file, offset).await?;
                 hash.update(&chunk);
                 let offset = offset.saturating_add(length(&chunk));
-                self.stage = Stage::InFile {
-                    file,
-                    offset,
-                    hash,
-                    files,
-                    sent,
-                };
+                self.stage = Stage::InFile(file, offset, hash);
                 Ok(Some(Frame::Chunk(chunk)))
             }
         }
@@ -167,14 +141,10 @@ impl<I: Image> SnapshotSender<I> {
 
     async fn chunk(&self, file: &ImageFile, offset: u64) -> io::Result<Bytes> {
         let remaining = file.bytes.saturating_sub(offset);
-        let max_len = usize::try_from(remaining)
-            .unwrap_or(usize::MAX)
-            .min(CHUNK_BYTES);
+        let max_len = usize::try_from(remaining).map_or(CHUNK_BYTES, |it| it.min(CHUNK_BYTES));
         let (image, name) = (self.image.clone(), file.name.clone());
-        let chunk = self
-            .blocking
-            .run(move || image.read(&name, offset, max_len))
-            .await?;
+        let read = move || image.read(&name, offset, max_len);
+        let chunk = self.blocking.run(read).await?;
         if chunk.is_empty() || chunk.len() > max_len {
             let what = format!("file `{}` of the image is not as long as it was", file.name);
             return Err(io::Error::new(io::ErrorKind::UnexpectedEof, what));
@@ -198,25 +168,20 @@ pub(crate) struct ReceivedSnapshot<H, I> {
 
 /// Receives a snapshot from an untrusted stream of frames. `check` checks the header before
 /// anything is written.
-pub(crate) async fn receive<S, H, E>(
+pub(crate) async fn receive<S: State, H, E>(
     state: Arc<S>,
     blocking: BlockingExecutor,
     frames: impl Stream<Item = Result<SnapshotFrame, E>>,
     check: impl FnOnce(SnapshotHeader) -> Result<(H, SnapshotMeta), RefusedMessage>,
-) -> Result<ReceivedSnapshot<H, S::Image>, RefusedMessage>
-where
-    S: State,
-{
+) -> Result<ReceivedSnapshot<H, S::Image>, RefusedMessage> {
     let mut frames = std::pin::pin!(frames);
     let mut next = async || match frames.next().await {
         Some(Ok(SnapshotFrame { frame: Some(frame) })) => Ok(frame),
-        Some(Ok(SnapshotFrame { frame: None })) => Err(RefusedMessage::Invalid("an empty frame")),
-        Some(Err(_)) | None => Err(RefusedMessage::Invalid("the stream of frames ended early")),
+        Some(Ok(SnapshotFrame { frame: None })) => Err(Invalid("an empty frame")),
+        Some(Err(_)) | None => Err(Invalid("the stream of frames ended early")),
     };
     let Frame::Header(header) = next().await? else {
-        return Err(RefusedMessage::Invalid(
-            "a snapshot that begins without header",
-        ));
+        return Err(Invalid("a snapshot that begins without header"));
     };
     let (header, meta) = check(header)?;
     let incoming = run_disk_io(blocking, move || state.receive()).await?;
@@ -235,10 +200,7 @@ where
         }
     }
     let applied = wire::applied_to_bytes(&meta);
-    let image = run_disk_io(blocking, move || {
-        receiver.incoming.finish(applied).map_err(FrameError::Disk)
-    })
-    .await?;
+    let image = run_disk_io(blocking, move || receiver.incoming.finish(applied)).await?;
     Ok(ReceivedSnapshot {
         header,
         meta,
@@ -254,23 +216,19 @@ pub(crate) fn check_sent(
     from: u64,
     committed: Option<LogId>,
 ) -> Result<(Vote, SnapshotMeta), RefusedMessage> {
-    let vote = wire::decode_vote(header.vote).map_err(unreadable)?;
+    let vote = wire::decode_vote(header.vote)?;
     if !vote.committed || vote.leader_id.node_id != from {
-        return Err(RefusedMessage::Invalid(
-            "a snapshot from a node that does not lead",
-        ));
+        return Err(Invalid("a snapshot from a node that does not lead"));
     }
     let (last, meta) = position(header)?;
     if last.leader_id > vote.leader_id {
-        return Err(RefusedMessage::Invalid(
-            "a snapshot ahead of its own leader",
-        ));
+        return Err(Invalid("a snapshot ahead of its own leader"));
     }
     if let Some(committed) = committed
         && last > committed
         && last.index <= committed.index
     {
-        return Err(RefusedMessage::Invalid(CONTRADICTION));
+        return Err(Invalid(CONTRADICTION));
     }
     Ok((vote, meta))
 }
@@ -282,37 +240,27 @@ pub(crate) fn check_fetched(
 ) -> Result<(LogId, SnapshotMeta), RefusedMessage> {
     let (last, meta) = position(header)?;
     if last.index < needed.index {
-        return Err(RefusedMessage::Invalid(
-            "a snapshot that ends before it is needed",
-        ));
+        return Err(Invalid("a snapshot that ends before it is needed"));
     }
     // A committed entry has exactly one leader, and the entries after it never have an earlier one.
     if last < needed || (last.index == needed.index && last != needed) {
-        return Err(RefusedMessage::Invalid(CONTRADICTION));
+        return Err(Invalid(CONTRADICTION));
     }
     Ok((last, meta))
 }
 
 const CONTRADICTION: &str = "a snapshot that contradicts committed entries";
 
-fn unreadable(error: wire::Unreadable) -> RefusedMessage {
-    RefusedMessage::Invalid(error.0)
-}
-
 /// The last entry that a snapshot covers, and the membership there.
 fn position(header: SnapshotHeader) -> Result<(LogId, SnapshotMeta), RefusedMessage> {
-    let last = header
-        .last_log_id
-        .ok_or(RefusedMessage::Invalid("a snapshot of nothing"))?;
-    let last = wire::decode_log_id(last).map_err(unreadable)?;
-    let membership = wire::decode_stored_members(header.last_membership).map_err(unreadable)?;
+    let last = header.last_log_id.ok_or(Invalid("a snapshot of nothing"))?;
+    let last = wire::decode_log_id(last)?;
+    let membership = wire::decode_stored_members(header.last_membership)?;
     if *membership.log_id() > Some(last) {
-        return Err(RefusedMessage::Invalid(
-            "a snapshot behind its own membership",
-        ));
+        return Err(Invalid("a snapshot behind its own membership"));
     }
     if let Some(problem) = membership::find_problem(membership.membership()) {
-        return Err(RefusedMessage::Invalid(problem));
+        return Err(Invalid(problem));
     }
     let meta = SnapshotMeta {
         last_log_id: Some(last),
@@ -342,7 +290,7 @@ where
 
 fn refusal(error: FrameError) -> RefusedMessage {
     match error {
-        FrameError::Frame(what) => RefusedMessage::Invalid(what),
+        FrameError::Frame(what) => Invalid(what),
         FrameError::Disk(error) => RefusedMessage::Storage(error.to_string()),
     }
 }
@@ -397,26 +345,22 @@ impl<I: Incoming> SnapshotReceiver<I> {
     }
 
     fn write(&mut self, chunk: &Bytes) -> Result<(), FrameError> {
-        let open = self
-            .open
-            .as_mut()
-            .ok_or(FrameError::Frame("bytes outside a file"))?;
+        let Some(open) = &mut self.open else {
+            return Err(FrameError::Frame("bytes outside a file"));
+        };
         if chunk.is_empty() || chunk.len() > MAX_CHUNK_BYTES {
             return Err(FrameError::Frame("a chunk of no bytes or of too many"));
         }
-        open.remaining = open
-            .remaining
-            .checked_sub(length(chunk))
-            .ok_or(FrameError::Frame("a file longer than announced"))?;
+        let remaining = open.remaining.checked_sub(length(chunk));
+        open.remaining = remaining.ok_or(FrameError::Frame("a file longer than announced"))?;
         open.hash.update(chunk);
         Ok(self.incoming.write(chunk)?)
     }
 
     fn close(&mut self, end: &FileEnd) -> Result<(), FrameError> {
-        let open = self
-            .open
-            .take()
-            .ok_or(FrameError::Frame("the end of no file"))?;
+        let Some(open) = self.open.take() else {
+            return Err(FrameError::Frame("the end of no file"));
+        };
         if open.remaining != 0 {
             return Err(FrameError::Frame("a file shorter than announced"));
         }
@@ -439,11 +383,8 @@ impl<I: Incoming> SnapshotReceiver<I> {
 
 /// Whether a name can only mean a file directly in the directory it is created in.
 fn is_plain_name(name: &str) -> bool {
-    !name.starts_with('.')
-        && (1..=100).contains(&name.len())
-        && name
-            .bytes()
-            .all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_'))
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_');
+    !name.starts_with('.') && (1..=100).contains(&name.len()) && name.bytes().all(is_plain)
 }
 
 #[cfg(test)]

@@ -110,6 +110,7 @@ impl From<&Metrics> for ReplicaStatus {
         let membership = metrics.membership_config.membership();
         let matched = metrics.replication.iter().flatten();
         let answered = metrics.heartbeat.iter().flatten();
+        let answered = answered.map(|(id, at)| (*id, at.map(|at| milliseconds(at.elapsed()))));
         Self {
             ordinal: metrics.id,
             leader: metrics.current_leader,
@@ -129,14 +130,7 @@ impl From<&Metrics> for ReplicaStatus {
             quorum_ack_ms_ago: metrics
                 .last_quorum_acked
                 .map(|instant| milliseconds(instant.elapsed())),
-            answered_ms_ago: answered
-                .map(|(ordinal, instant)| {
-                    (
-                        *ordinal,
-                        instant.map(|instant| milliseconds(instant.elapsed())),
-                    )
-                })
-                .collect(),
+            answered_ms_ago: answered.collect(),
             failure,
         }
     }
@@ -163,10 +157,9 @@ pub(crate) fn report<S: State>(
                 // The next report includes position changes until then. A change of leader or
                 // members is reported at once. So is a heartbeat, because on an idle node a timer
                 // costs more than a report.
-                match timeout_at(next_report, metrics.changed()).await {
-                    Ok(Ok(())) => {}
-                    Ok(Err(_)) | Err(_) => break,
-                }
+                let Ok(Ok(())) = timeout_at(next_report, metrics.changed()).await else {
+                    break;
+                };
             }
             let is_new_leadership = has_changed(&metrics.borrow_watched());
             let status = ReplicaStatus::from(&*metrics.borrow_watched());

@@ -60,9 +60,7 @@ impl TornLogRecovery {
     /// Records that the log is on disk up to this entry.
     pub(crate) fn flushed(&self, last: Option<LogId>) {
         if self.is_torn() {
-            self.flushed.send_modify(|flushed| {
-                *flushed = last.max(*flushed);
-            });
+            self.flushed.send_modify(|it| *it = last.max(*it));
         }
     }
 

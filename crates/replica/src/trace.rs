@@ -140,10 +140,8 @@ impl Event {
         let optional = |name, number: Option<u64>| number.map(|number| (name, number));
         match *self {
             Self::Started { applied, last } => {
-                [optional("applied", applied), optional("last", last)]
-                    .into_iter()
-                    .flatten()
-                    .collect()
+                let numbers = [optional("applied", applied), optional("last", last)];
+                numbers.into_iter().flatten().collect()
             }
             Self::Voted {
                 term,

@@ -81,9 +81,7 @@ impl DurableWatermark {
     pub(crate) async fn until_applied(&self, index: u64) {
         let mut applied = self.applied.subscribe();
         // This cannot fail, because `self` owns the sender.
-        let _ = applied
-            .wait_for(|applied| applied.log_index >= Some(index))
-            .await;
+        let _ = applied.wait_for(|it| it.log_index >= Some(index)).await;
     }
 
     /// Records that a batch was applied. `sizes` has the log index and tree size after each of its
@@ -143,13 +141,10 @@ impl DurableWatermark {
     }
 
     fn release(&self, pending: &mut Pending) {
+        let is_flushed = |(index, _): &mut (u64, u64)| Some(*index) <= pending.flushed;
         let mut size = None;
-        while let Some(&(index, tree_size)) = pending.sizes.front() {
-            if Some(index) > pending.flushed {
-                break;
-            }
+        while let Some((_, tree_size)) = pending.sizes.pop_front_if(is_flushed) {
             size = Some(tree_size);
-            pending.sizes.pop_front();
         }
         if let Some(size) = size {
             self.raise(size);

@@ -15,6 +15,8 @@ use prost::Message;
 
 use proto::raft;
 
+use crate::config::milliseconds;
+use crate::error::RefusedMessage;
 use crate::link_report::{Report, WorkReport};
 use crate::membership::MAX_NODES;
 use crate::peer_node::PeerNode;
@@ -27,6 +29,12 @@ use crate::types::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub(crate) struct Unreadable(pub(crate) &'static str);
+
+impl From<Unreadable> for RefusedMessage {
+    fn from(error: Unreadable) -> Self {
+        Self::Invalid(error.0)
+    }
+}
 
 type Decoded<T> = Result<T, Unreadable>;
 
@@ -76,18 +84,13 @@ fn decode_optional_id(log_id: Option<raft::LogId>) -> Decoded<Option<LogId>> {
 }
 
 pub(crate) fn encode_members(membership: &Membership) -> raft::Membership {
+    let node_set = |config: &BTreeSet<u64>| raft::NodeSet {
+        nodes: config.iter().copied().collect(),
+    };
+    let nodes = membership.nodes();
     raft::Membership {
-        configs: membership
-            .get_joint_config()
-            .iter()
-            .map(|config| raft::NodeSet {
-                nodes: config.iter().copied().collect(),
-            })
-            .collect(),
-        nodes: membership
-            .nodes()
-            .map(|(ordinal, node)| (*ordinal, encode_peer(node)))
-            .collect(),
+        configs: membership.get_joint_config().iter().map(node_set).collect(),
+        nodes: nodes.map(|(id, node)| (*id, encode_peer(node))).collect(),
     }
 }
 
@@ -95,19 +98,13 @@ pub(crate) fn decode_members(membership: raft::Membership) -> Decoded<Membership
     if membership.configs.is_empty() && membership.nodes.is_empty() {
         return Ok(Membership::default());
     }
-    let configs: Vec<BTreeSet<u64>> = membership
-        .configs
-        .into_iter()
-        .map(|config| config.nodes.into_iter().collect())
-        .collect();
-    if configs.len() > 2 {
+    if membership.configs.len() > 2 {
         return Err(Unreadable("a membership of more than two configurations"));
     }
-    let nodes: BTreeMap<u64, PeerNode> = membership
-        .nodes
-        .into_iter()
-        .map(|(ordinal, node)| (ordinal, decode_peer(node)))
-        .collect();
+    let configs = membership.configs.into_iter();
+    let configs: Vec<_> = configs.map(|it| BTreeSet::from_iter(it.nodes)).collect();
+    let nodes = membership.nodes.into_iter();
+    let nodes: BTreeMap<_, _> = nodes.map(|(id, node)| (id, decode_peer(node))).collect();
     Membership::new(configs, nodes).map_err(|_| Unreadable("a membership without its nodes"))
 }
 
@@ -163,10 +160,8 @@ pub(crate) fn encode_entry(entry: Entry) -> raft::Entry {
 
 pub(crate) fn decode_entry(entry: raft::Entry) -> Decoded<Entry> {
     let log_id = decode_log_id(entry.log_id.ok_or(Unreadable("an entry without log id"))?)?;
-    let payload = match entry
-        .payload
-        .ok_or(Unreadable("an entry without payload"))?
-    {
+    let missing = Unreadable("an entry without payload");
+    let payload = match entry.payload.ok_or(missing)? {
         raft::entry::Payload::Blank(raft::Blank {}) => Payload::Blank,
         raft::entry::Payload::Command(bytes) => Payload::Normal(CommandBytes(bytes)),
         raft::entry::Payload::Membership(membership) => {
@@ -247,14 +242,11 @@ pub(crate) fn encode_append(request: AppendEntries) -> raft::AppendRequest {
 }
 
 pub(crate) fn decode_append(request: raft::AppendRequest) -> Decoded<AppendEntries> {
+    let entries = request.entries.into_iter().map(decode_entry);
     Ok(AppendEntries {
         vote: decode_vote(request.vote)?,
         prev_log_id: decode_optional_id(request.previous)?,
-        entries: request
-            .entries
-            .into_iter()
-            .map(decode_entry)
-            .collect::<Decoded<_>>()?,
+        entries: entries.collect::<Decoded<_>>()?,
         leader_commit: decode_optional_id(request.leader_commit)?,
     })
 }
@@ -280,9 +272,8 @@ pub(crate) fn decode_appended(response: raft::AppendResponse) -> Decoded<Appende
     Ok(match response.result.ok_or(Unreadable("no result"))? {
         Wire::Success(success) => Ok(decode_optional_id(success.log_id)?),
         Wire::Conflict(conflict) => {
-            let previous = conflict
-                .previous
-                .ok_or(Unreadable("a conflict without position"))?;
+            let missing = Unreadable("a conflict without position");
+            let previous = conflict.previous.ok_or(missing)?;
             Err(conflict_at(decode_log_id(previous)?))
         }
         Wire::HigherVote(vote) => Err(AppendError::HigherVote(decode_vote(Some(vote))?)),
@@ -405,7 +396,7 @@ pub(crate) fn encode_report(report: &Report, padding: Bytes) -> raft::LinkReport
         unreached_by: report.unreached_by.iter().copied().collect(),
         unable: report.unable.iter().copied().collect(),
         torn_log: report.is_torn,
-        flush_ms: u64::try_from(report.flush.as_millis()).unwrap_or(u64::MAX),
+        flush_ms: milliseconds(report.flush),
         vote: report.vote.as_ref().map(encode_vote),
         waiting: report.work.is_waiting,
         accused: report.work.accused.unwrap_or_default(),

@@ -67,21 +67,17 @@ impl PeerGuard {
             )));
         }
         let from = read_ordinal(metadata, FROM)?;
-        let (own_incarnation, addressee) =
-            (self.incarnations.own(), header(metadata, TO_INCARNATION)?);
+        let addressee = header(metadata, TO_INCARNATION)?;
         // Compared first: a node that has lost its directory is not admitted to the cluster yet, so
         // the next line refuses every caller.
         let is_own = self.incarnations.is_own(addressee);
         (self.check_certificate)(request.extensions(), from).map_err(Status::unauthenticated)?;
         if !is_own {
-            let mut status = Status::permission_denied(incarnations::mismatch_message(
-                self.ordinal,
-                addressee,
-                own_incarnation,
-            ));
-            status
-                .metadata_mut()
-                .insert(INCARNATION, incarnations::to_metadata(own_incarnation));
+            let own = self.incarnations.own();
+            let message = incarnations::mismatch_message(self.ordinal, addressee, own);
+            let mut status = Status::permission_denied(message);
+            let incarnation = incarnations::to_metadata(own);
+            status.metadata_mut().insert(INCARNATION, incarnation);
             return Err(status);
         }
         self.incarnations
@@ -128,13 +124,10 @@ pub fn certificate_names(election: &str) -> CertificateCheck {
     // The last accepted certificate of each node, so that it is not parsed for every call.
     let accepted = Mutex::new(BTreeMap::new());
     Arc::new(move |extensions, from| {
-        let certificates = extensions
-            .get::<TlsConnectInfo<TcpConnectInfo>>()
-            .and_then(TlsConnectInfo::peer_certs)
-            .ok_or("the caller has shown no certificate")?;
-        let certificate = certificates
-            .first()
-            .ok_or("the caller has shown no certificate")?;
+        let connection = extensions.get::<TlsConnectInfo<TcpConnectInfo>>();
+        let chain = connection.and_then(TlsConnectInfo::peer_certs);
+        let certificate = chain.as_ref().and_then(|chain| chain.first());
+        let certificate = certificate.ok_or("the caller has shown no certificate")?;
         let mut accepted = lock(&accepted);
         if accepted.get(&from) == Some(certificate) {
             Ok(())
@@ -156,11 +149,8 @@ fn has_uri(certificate: &[u8], expected: &str) -> bool {
     let Ok(Some(names)) = certificate.subject_alternative_name() else {
         return false;
     };
-    names
-        .value
-        .general_names
-        .iter()
-        .any(|name| matches!(name, GeneralName::URI(uri) if *uri == expected))
+    let mut names = names.value.general_names.iter();
+    names.any(|name| matches!(name, GeneralName::URI(uri) if *uri == expected))
 }
 
 #[cfg(test)]

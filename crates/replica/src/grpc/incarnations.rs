@@ -85,9 +85,7 @@ pub(super) fn mismatch_message(node: u64, expected: &str, found: &str) -> String
 
 /// The incarnation that an answer names.
 pub(super) fn from_metadata(metadata: &MetadataMap) -> Option<&str> {
-    metadata
-        .get(INCARNATION)
-        .and_then(|incarnation| incarnation.to_str().ok())
+    metadata.get(INCARNATION)?.to_str().ok()
 }
 
 /// An incarnation as metadata. An invalid one is sent as an empty text, which matches no directory.

@@ -12,6 +12,9 @@ use crate::error::RefusedMessage;
 use crate::inbound::Inbound;
 use crate::seams::State;
 
+/// The result of a call.
+type Reply<T> = Result<Response<T>, Status>;
+
 /// The consensus service of one node.
 #[derive(Debug)]
 pub struct RaftService<S: State> {
@@ -36,6 +39,11 @@ impl<S: State> RaftService<S> {
             .max_decoding_message_size(MAX_MESSAGE_BYTES)
             .max_encoding_message_size(MAX_MESSAGE_BYTES)
     }
+
+    fn reply<T>(&self, from: u64, answer: Result<T, RefusedMessage>) -> Reply<T> {
+        let answer = answer.map_err(|refused| to_status(from, &refused))?;
+        Ok(self.guard.answer(answer))
+    }
 }
 
 fn to_status(from: u64, refused: &RefusedMessage) -> Status {
@@ -57,10 +65,7 @@ fn to_status(from: u64, refused: &RefusedMessage) -> Status {
 
 #[tonic::async_trait]
 impl<S: State> Links for RaftService<S> {
-    async fn probe(
-        &self,
-        request: Request<raft::LinkReport>,
-    ) -> Result<Response<raft::LinkReport>, Status> {
+    async fn probe(&self, request: Request<raft::LinkReport>) -> Reply<raft::LinkReport> {
         let from = self.guard.check(&request)?;
         let report = self.inbound.probe(from, request.into_inner());
         Ok(self.guard.answer(report))
@@ -75,7 +80,7 @@ impl<S: State> Raft for RaftService<S> {
     async fn append(
         &self,
         request: Request<Streaming<raft::AppendRequest>>,
-    ) -> Result<Response<Self::AppendStream>, Status> {
+    ) -> Reply<Self::AppendStream> {
         let from = self.guard.check(&request)?;
         let answers = self.inbound.append(from, request.into_inner());
         let answers =
@@ -83,63 +88,43 @@ impl<S: State> Raft for RaftService<S> {
         Ok(self.guard.answer(answers.boxed()))
     }
 
-    async fn vote(
-        &self,
-        request: Request<raft::VoteRequest>,
-    ) -> Result<Response<raft::VoteResponse>, Status> {
+    async fn vote(&self, request: Request<raft::VoteRequest>) -> Reply<raft::VoteResponse> {
         let from = self.guard.check(&request)?;
         let answer = self.inbound.vote(from, request.into_inner()).await;
-        answer
-            .map(|answer| self.guard.answer(answer))
-            .map_err(|refused| to_status(from, &refused))
+        self.reply(from, answer)
     }
 
-    async fn pre_vote(
-        &self,
-        request: Request<raft::VoteRequest>,
-    ) -> Result<Response<raft::VoteResponse>, Status> {
+    async fn pre_vote(&self, request: Request<raft::VoteRequest>) -> Reply<raft::VoteResponse> {
         let from = self.guard.check(&request)?;
         let answer = self.inbound.pre_vote(from, request.into_inner()).await;
-        answer
-            .map(|answer| self.guard.answer(answer))
-            .map_err(|refused| to_status(from, &refused))
+        self.reply(from, answer)
     }
 
     async fn snapshot(
         &self,
         request: Request<Streaming<raft::SnapshotFrame>>,
-    ) -> Result<Response<raft::SnapshotResponse>, Status> {
+    ) -> Reply<raft::SnapshotResponse> {
         let from = self.guard.check(&request)?;
         let answer = self.inbound.snapshot(from, request.into_inner()).await;
-        answer
-            .map(|answer| self.guard.answer(answer))
-            .map_err(|refused| to_status(from, &refused))
+        self.reply(from, answer)
     }
 
     async fn transfer_leader(
         &self,
         request: Request<raft::TransferLeaderRequest>,
-    ) -> Result<Response<raft::TransferLeaderResponse>, Status> {
+    ) -> Reply<raft::TransferLeaderResponse> {
         let from = self.guard.check(&request)?;
-        let answer = self
-            .inbound
-            .transfer_leader(from, request.into_inner())
-            .await;
-        answer
-            .map(|answer| self.guard.answer(answer))
-            .map_err(|refused| to_status(from, &refused))
+        let request = request.into_inner();
+        self.reply(from, self.inbound.transfer_leader(from, request).await)
     }
 
     async fn fetch_snapshot(
         &self,
         request: Request<raft::FetchSnapshotRequest>,
-    ) -> Result<Response<Self::FetchSnapshotStream>, Status> {
+    ) -> Reply<Self::FetchSnapshotStream> {
         let from = self.guard.check(&request)?;
-        let frames = self
-            .inbound
-            .fetch_snapshot(from, request.into_inner())
-            .await
-            .map_err(|refused| to_status(from, &refused))?;
+        let frames = self.inbound.fetch_snapshot(from, request.into_inner());
+        let frames = frames.await.map_err(|refused| to_status(from, &refused))?;
         let frames = frames.map(move |frame| frame.map_err(|refused| to_status(from, &refused)));
         Ok(self.guard.answer(frames.boxed()))
     }

@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
-use futures::stream::{BoxStream, Stream, StreamExt};
+use futures::stream::{BoxStream, Stream, StreamExt, TryStreamExt};
 use tokio::runtime::Handle;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::service::Interceptor;
@@ -253,21 +253,19 @@ impl Channels {
             Lane::Bulk => STREAM_WINDOW,
             Lane::Append | Lane::Control | Lane::Probe | Lane::Aside => SMALL_WINDOW,
         };
-        Endpoint::from_shared(format!("https://{}", node.peer_address))
+        let endpoint = Endpoint::from_shared(format!("https://{}", node.peer_address))
             .and_then(|endpoint| endpoint.tls_config(tls))
-            .map(|endpoint| {
-                endpoint
-                    .tcp_nodelay(true)
-                    .connect_timeout(self.config.connect_timeout)
-                    .http2_keep_alive_interval(self.config.keep_alive_interval)
-                    .keep_alive_timeout(self.config.keep_alive_timeout)
-                    // Nodes call each other every second on these lanes, and a call is tested too.
-                    .keep_alive_while_idle(!matches!(lane, Lane::Probe | Lane::Aside))
-                    .http2_adaptive_window(false)
-                    .initial_stream_window_size(window)
-                    .initial_connection_window_size(window.saturating_mul(2))
-            })
-            .map_err(|error| format!("peer address `{}`: {error}", node.peer_address))
+            .map_err(|error| format!("peer address `{}`: {error}", node.peer_address))?;
+        Ok(endpoint
+            .tcp_nodelay(true)
+            .connect_timeout(self.config.connect_timeout)
+            .http2_keep_alive_interval(self.config.keep_alive_interval)
+            .keep_alive_timeout(self.config.keep_alive_timeout)
+            // Nodes call each other every second on these lanes, and a call is tested too.
+            .keep_alive_while_idle(!matches!(lane, Lane::Probe | Lane::Aside))
+            .http2_adaptive_window(false)
+            .initial_stream_window_size(window)
+            .initial_connection_window_size(window.saturating_mul(2)))
     }
 
     /// Checks that an answer comes from the data directory that `node` names.
@@ -335,14 +333,10 @@ pub struct GrpcPeer {
 impl GrpcPeer {
     fn client(&self) -> Result<RaftConnection, PeerFailure> {
         // An invalid address is detected only here, when it is used.
-        self.channels
-            .channel(self.ordinal, &self.node, self.lane)
-            .map(|channel| {
-                RaftClient::new(channel)
-                    .max_decoding_message_size(MAX_MESSAGE_BYTES)
-                    .max_encoding_message_size(MAX_MESSAGE_BYTES)
-            })
-            .map_err(PeerFailure::Unreachable)
+        let channel = self.channels.channel(self.ordinal, &self.node, self.lane);
+        Ok(RaftClient::new(channel.map_err(PeerFailure::Unreachable)?)
+            .max_decoding_message_size(MAX_MESSAGE_BYTES)
+            .max_encoding_message_size(MAX_MESSAGE_BYTES))
     }
 
     fn checked<T>(&self, answer: Result<tonic::Response<T>, Status>) -> Result<T, PeerFailure> {
@@ -405,14 +399,9 @@ impl Peer for GrpcPeer {
         &self,
         requests: BoxStream<'static, raft::AppendRequest>,
     ) -> Result<AppendResponses, PeerFailure> {
-        let answers = self.checked(
-            self.client()?
-                .append(self.headers.request(Outgoing(requests)))
-                .await,
-        )?;
-        Ok(answers
-            .map(|response| response.map_err(|status| peer_failure(&status)))
-            .boxed())
+        let request = self.headers.request(Outgoing(requests));
+        let answers = self.checked(self.client()?.append(request).await)?;
+        Ok(answers.map_err(|status| peer_failure(&status)).boxed())
     }
 
     async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, PeerFailure> {
@@ -430,22 +419,16 @@ impl Peer for GrpcPeer {
         &self,
         frames: BoxStream<'static, raft::SnapshotFrame>,
     ) -> Result<raft::SnapshotResponse, PeerFailure> {
-        self.checked(
-            self.client()?
-                .snapshot(self.headers.request(Outgoing(frames)))
-                .await,
-        )
+        let request = self.headers.request(Outgoing(frames));
+        self.checked(self.client()?.snapshot(request).await)
     }
 
     async fn transfer_leader(
         &self,
         request: raft::TransferLeaderRequest,
     ) -> Result<raft::TransferLeaderResponse, PeerFailure> {
-        self.checked(
-            self.client()?
-                .transfer_leader(self.headers.request(request))
-                .await,
-        )
+        let request = self.headers.request(request);
+        self.checked(self.client()?.transfer_leader(request).await)
     }
 
     async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
@@ -461,13 +444,8 @@ impl Peer for GrpcPeer {
         &self,
         request: raft::FetchSnapshotRequest,
     ) -> Result<SnapshotFrames, PeerFailure> {
-        let frames = self.checked(
-            self.client()?
-                .fetch_snapshot(self.headers.request(request))
-                .await,
-        )?;
-        Ok(frames
-            .map(|frame| frame.map_err(|status| peer_failure(&status)))
-            .boxed())
+        let request = self.headers.request(request);
+        let frames = self.checked(self.client()?.fetch_snapshot(request).await)?;
+        Ok(frames.map_err(|status| peer_failure(&status)).boxed())
     }
 }

@@ -10,7 +10,7 @@ use tokio::time::timeout;
 use proto::raft;
 
 use super::Inbound;
-use crate::error::RefusedMessage;
+use crate::error::RefusedMessage::{self, Invalid};
 use crate::mutex::lock;
 use crate::seams::State;
 use crate::snapshot::{self, ReceivedSnapshot};
@@ -26,12 +26,10 @@ impl<S: State> Inbound<S> {
         frames: impl Stream<Item = Result<raft::SnapshotFrame, E>> + Send,
     ) -> Result<raft::SnapshotResponse, RefusedMessage> {
         if from == self.ordinal {
-            return Err(RefusedMessage::Invalid("this node called itself"));
+            return Err(Invalid("this node called itself"));
         }
         let Some(superseded) = self.receiving.begin(from) else {
-            return Err(RefusedMessage::Invalid(
-                "another snapshot is being received",
-            ));
+            return Err(Invalid("another snapshot is being received"));
         };
         // The stream ends only between frames, so that a write in progress is finished first.
         let frames = frames.take_until(superseded.notified());
@@ -46,9 +44,7 @@ impl<S: State> Inbound<S> {
         };
         timeout(self.snapshot_deadline, install)
             .await
-            .unwrap_or(Err(RefusedMessage::Invalid(
-                "a snapshot that took too long",
-            )))
+            .unwrap_or(Err(Invalid("a snapshot that took too long")))
     }
 
     /// Gives a snapshot to consensus. An installation that has begun continues if the call is
@@ -78,9 +74,8 @@ impl<S: State> Inbound<S> {
             // openraft answers at once if the snapshot is not newer than what is committed here,
             // although those entries may not be on disk yet. The leader relies on them being on
             // disk.
-            self.watermark
-                .until_durable(last.map(|last| last.index))
-                .await;
+            let index = last.map(|last| last.index);
+            self.watermark.until_durable(index).await;
         }
         Ok(raft::SnapshotResponse {
             vote: Some(wire::encode_vote(&answer.vote)),
@@ -96,20 +91,15 @@ impl<S: State> Inbound<S> {
     ) -> Result<BoxStream<'static, Result<raft::SnapshotFrame, RefusedMessage>>, RefusedMessage>
     {
         if from == self.ordinal {
-            return Err(RefusedMessage::Invalid("this node called itself"));
+            return Err(Invalid("this node called itself"));
         }
         let build = self.snapshot_covering(request.reach);
         let snapshot = timeout(self.snapshot_deadline, build)
             .await
             .unwrap_or(Err(RefusedMessage::Behind))?;
         let header = snapshot::header(None, &snapshot.meta);
-        let failure = snapshot::ErrorSlot::default();
-        let frames = snapshot::frames(
-            header,
-            snapshot.snapshot,
-            self.blocking,
-            Arc::clone(&failure),
-        );
+        let (image, failure) = (snapshot.snapshot, snapshot::ErrorSlot::default());
+        let frames = snapshot::frames(header, image, self.blocking, Arc::clone(&failure));
         let failed = stream::once(async move {
             let failed = lock(&failure).take();
             failed.map(|error| Err(RefusedMessage::Storage(error.to_string())))
@@ -130,7 +120,7 @@ impl<S: State> Inbound<S> {
         let current = || async {
             let call = self.seeds.scope(self.raft.get_snapshot());
             let current = call.await.map_err(|_| RefusedMessage::Stopped)?;
-            Ok(current.filter(|snapshot| covers(snapshot.meta.last_log_id)))
+            Ok::<_, RefusedMessage>(current.filter(|snapshot| covers(snapshot.meta.last_log_id)))
         };
         if let Some(snapshot) = current().await? {
             return Ok(snapshot);
@@ -143,10 +133,8 @@ impl<S: State> Inbound<S> {
         let build = self.seeds.scope(trigger.snapshot());
         build.await.map_err(|_| RefusedMessage::Stopped)?;
         while !covers(metrics.borrow_watched().snapshot) {
-            metrics
-                .changed()
-                .await
-                .map_err(|_| RefusedMessage::Stopped)?;
+            let changed = metrics.changed().await;
+            changed.map_err(|_| RefusedMessage::Stopped)?;
         }
         current().await?.ok_or(RefusedMessage::Behind)
     }

@@ -38,10 +38,8 @@ impl LinkMap {
     }
 
     fn viable_among(&self, is_counted: impl Fn(u64) -> bool) -> BTreeSet<u64> {
-        let able = self
-            .voters()
-            .filter(|it| is_counted(*it) && self.is_able(*it));
-        let mut viable_voters: BTreeSet<u64> = able.collect();
+        let counted = self.voters().filter(|it| is_counted(*it));
+        let mut viable_voters: BTreeSet<u64> = counted.filter(|it| self.is_able(*it)).collect();
         while let Some(weak_node) = viable_voters.iter().copied().find(|node| {
             !self.is_majority(|voter| viable_voters.contains(&voter) && self.is_whole(*node, voter))
         }) {

@@ -27,11 +27,8 @@ const MAX_PROBES: u32 = 10;
 
 /// This node's report, as a probe or as the answer to one.
 pub(crate) fn own_probe<S: State>(links: &Links, raft: &Raft<S>) -> raft::LinkReport {
-    let mut report = links
-        .map()
-        .report(links.ordinal)
-        .cloned()
-        .unwrap_or_default();
+    let map = links.map();
+    let mut report = map.report(links.ordinal).cloned().unwrap_or_default();
     report.flush = links.flushes.delay();
     report.vote = Some(raft.metrics().borrow_watched().vote);
     wire::encode_report(&report, Bytes::from_static(&PADDING))

@@ -46,17 +46,14 @@ impl Acknowledged {
 
     pub(super) fn raise(&self, node: u64, leader: LeaderId, log_id: LogId) {
         let mut nodes = lock(&self.0);
-        let acked = nodes.entry(node).or_insert(AckedLogId {
+        let first_ack = AckedLogId {
             leader,
             log_id,
             is_logged: false,
-        });
+        };
+        let acked = nodes.entry(node).or_insert(first_ack);
         if acked.leader != leader {
-            *acked = AckedLogId {
-                leader,
-                log_id,
-                is_logged: false,
-            };
+            *acked = first_ack;
         }
         acked.log_id = acked.log_id.max(log_id);
     }

@@ -59,11 +59,9 @@ impl Follower {
         });
         let end = stream::once(async move { on_end.mark_ended() });
         let requests = requests.chain(end.filter_map(|()| future::ready(None)));
-        let answers = match timeout(self.max_wait, peer.append(requests.boxed())).await {
-            Ok(Ok(answers)) => answers,
-            Ok(Err(failure)) => return Err(rpc_error(failure)),
-            Err(_) => return Err(unreachable("the append stream did not open in time")),
-        };
+        let answers = timeout(self.max_wait, peer.append(requests.boxed())).await;
+        let answers = answers.map_err(|_| unreachable("the append stream did not open in time"))?;
+        let answers = answers.map_err(rpc_error)?;
         let (to, acknowledged) = (self.ordinal, Arc::clone(&self.acknowledged));
         let links = Arc::clone(&self.links);
         let answers = watch_progress(answers, progress).map(move |answer| {

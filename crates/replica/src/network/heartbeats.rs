@@ -34,26 +34,23 @@ impl Heartbeats {
         peer: &impl Peer,
         heartbeat: AppendEntries,
     ) -> Result<Appended, RpcError> {
-        let ended_error = || {
-            rpc_error(PeerFailure::Broken(
-                "the heartbeat stream has ended".to_owned(),
-            ))
+        let ended = || {
+            let what = "the heartbeat stream has ended";
+            rpc_error(PeerFailure::Broken(what.to_owned()))
         };
+        let enqueue =
+            |requests: &UnboundedSender<AppendEntries>| requests.unbounded_send(heartbeat).ok();
         let cached = lock(&self.0).take();
         let mut open = if let Some(open) = cached.filter(|open| !open.requests.is_closed()) {
-            open.requests
-                .unbounded_send(heartbeat)
-                .map_err(|_| ended_error())?;
+            enqueue(&open.requests).ok_or_else(ended)?;
             open
         } else {
             let (requests, input) = mpsc::unbounded();
-            requests
-                .unbounded_send(heartbeat)
-                .map_err(|_| ended_error())?;
+            enqueue(&requests).ok_or_else(ended)?;
             let answers = follower.append(peer, input).await?;
             OpenStream { requests, answers }
         };
-        let answer = open.answers.next().await.ok_or_else(ended_error)??;
+        let answer = open.answers.next().await.ok_or_else(ended)??;
         // A follower ends the stream after a request that it does not accept.
         if answer.is_ok() {
             *lock(&self.0) = Some(open);

@@ -37,7 +37,7 @@ pub(super) fn watch_progress(
                 Ok(None) => return None,
                 Ok(Some(Ok(answer))) => {
                     progress.record_answer();
-                    let answer = wire::decode_appended(answer).map_err(|error| unreadable(&error));
+                    let answer = wire::decode_appended(answer).map_err(unreadable);
                     let state = answer.is_ok().then_some((answers, progress));
                     return Some((answer, state));
                 }

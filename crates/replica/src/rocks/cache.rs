@@ -227,11 +227,8 @@ fn unchanged_since(
     table: Table,
 ) -> Result<&CachedTable, NotCached> {
     let cached = tables.get(&table).ok_or(NotCached)?;
-    if cached.last_commit <= as_of.0 {
-        Ok(cached)
-    } else {
-        Err(NotCached)
-    }
+    let is_unchanged = cached.last_commit <= as_of.0;
+    is_unchanged.then_some(cached).ok_or(NotCached)
 }
 
 fn absorb(tables: &mut Tables, changes: &Changes, commit: u64) {
@@ -246,15 +243,9 @@ fn absorb(tables: &mut Tables, changes: &Changes, commit: u64) {
 
 /// Removes the largest tables until the others fit.
 fn evict_to(tables: &mut Tables, max_bytes: usize) {
-    loop {
-        let bytes = tables.values().map(|cached| cached.bytes);
-        if bytes.sum::<usize>() <= max_bytes {
-            return;
-        }
-        let largest = tables.iter().max_by_key(|(_, cached)| cached.bytes);
-        let Some(largest) = largest.map(|(table, _)| *table) else {
-            return;
-        };
+    while tables.values().map(|cached| cached.bytes).sum::<usize>() > max_bytes
+        && let Some((&largest, _)) = tables.iter().max_by_key(|(_, cached)| cached.bytes)
+    {
         tables.remove(&largest);
     }
 }

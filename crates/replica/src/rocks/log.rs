@@ -31,10 +31,10 @@ impl RocksLog {
             let _ = sender.send(result);
         });
         queue(&self.database, done);
-        match receiver.await {
-            Ok(result) => result.map_err(io::Error::from),
-            Err(_) => Err(io::Error::other("the log writer ended without an answer")),
-        }
+        let result = receiver
+            .await
+            .map_err(|_| io::Error::other("the log writer ended without an answer"))?;
+        Ok(result?)
     }
 }
 
@@ -46,16 +46,9 @@ const fn key(fact: Fact) -> &'static str {
     }
 }
 
-fn to_position(position: store::Position) -> Position {
-    Position {
-        index: position.index,
-        term: position.term,
-    }
-}
-
 fn to_record(entry: store::Entry) -> Record {
     Record {
-        position: to_position(entry.position()),
+        position: entry.position(),
         bytes: entry.payload,
     }
 }
@@ -65,10 +58,7 @@ impl Log for RocksLog {
         let bounds = self.database.bounds()?;
         let cut = bounds.purged.as_ref().map(|purged| purged.position);
         Ok(Bounds {
-            last: bounds
-                .last
-                .filter(|last| Some(*last) != cut)
-                .map(to_position),
+            last: bounds.last.filter(|last| Some(*last) != cut),
             purged: bounds.purged.map(|purged| purged.label),
         })
     }
@@ -94,10 +84,6 @@ impl Log for RocksLog {
     }
 
     async fn purge_to(&self, to: Position, label: Bytes) -> io::Result<()> {
-        let to = store::Position {
-            index: to.index,
-            term: to.term,
-        };
         self.submit(|log, done| log.purge_to(to, label, done)).await
     }
 

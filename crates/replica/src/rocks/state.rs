@@ -460,10 +460,8 @@ impl Incoming for RocksIncoming {
     fn finish(self, applied: Bytes) -> io::Result<RocksImage> {
         let found = applied_in(&self.store, &self.folder.path)?;
         if found.as_ref() != Some(&applied) {
-            return Err(io::Error::new(
-                io::ErrorKind::InvalidData,
-                "the received state has another position than announced",
-            ));
+            let what = "the received state has another position than announced";
+            return Err(io::Error::new(io::ErrorKind::InvalidData, what));
         }
         Ok(RocksImage {
             folder: Arc::new(self.folder),

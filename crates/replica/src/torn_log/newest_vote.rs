@@ -59,17 +59,12 @@ pub(crate) async fn save_newest_vote<L: Log, S: State, T: Transport>(
     let own_leader = own_leader.map_err(Error::fatal)?.map(|vote| vote.leader_id);
     sleep(config.vote_deadline).await;
 
-    let peers: Vec<_> = membership
-        .nodes()
-        .filter(|(member, _)| **member != config.ordinal)
-        .collect();
-    let mut missing: BTreeSet<u64> = peers.iter().map(|(member, _)| **member).collect();
-    let mut answers: FuturesUnordered<_> = peers
-        .into_iter()
-        .map(|(member, node)| async move {
-            (*member, fetch_vote(transport, config, *member, node).await)
-        })
-        .collect();
+    let peers = || membership.nodes().filter(|(id, _)| **id != config.ordinal);
+    let mut missing: BTreeSet<u64> = peers().map(|(member, _)| *member).collect();
+    let answers = peers().map(|(member, node)| async move {
+        (*member, fetch_vote(transport, config, *member, node).await)
+    });
+    let mut answers: FuturesUnordered<_> = answers.collect();
     let mut newest = own_leader;
     while !has_enough_answers(&membership, config.ordinal, &missing) {
         match answers.next().await {
