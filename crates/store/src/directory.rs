@@ -104,13 +104,11 @@ impl DataDir {
 
     fn read_identity(&self) -> Result<Option<(Identity, u32)>, Error> {
         let file = self.identity_file();
+        let path = file.path().display();
         let Some(text) = file.read_sealed()? else {
             if self.log_path().exists() || self.states_path().exists() {
                 return Err(Error::damaged(
-                    format!(
-                        "`{}` is missing, but the databases exist",
-                        file.path().display()
-                    ),
+                    format!("`{path}` is missing, but the databases exist"),
                     "put the node's own identity file back, or start with an empty directory as a new member",
                 ));
             }
@@ -118,10 +116,7 @@ impl DataDir {
         };
         parse_with_level(&text).map(Some).ok_or_else(|| {
             Error::damaged(
-                format!(
-                    "`{}` is not an identity of this version",
-                    file.path().display()
-                ),
+                format!("`{path}` is not an identity of this version"),
                 "run the version of the node that wrote it",
             )
         })
@@ -136,20 +131,16 @@ impl DataDir {
         ordinal: u64,
     ) -> Result<Option<Identity>, Error> {
         let identity = self.identity()?;
-        match &identity {
-            Some(found)
-                if found.genesis != genesis
-                    || found.origin != origin
-                    || found.ordinal != ordinal =>
-            {
-                Err(Error::ForeignDirectory {
-                    path: self.root.clone(),
-                    found: found.owner(),
-                    expected: owner(ordinal, origin, genesis),
-                })
-            }
-            Some(_) | None => Ok(identity),
+        if let Some(found) = &identity
+            && (found.genesis != genesis || found.origin != origin || found.ordinal != ordinal)
+        {
+            return Err(Error::ForeignDirectory {
+                path: self.root.clone(),
+                found: found.owner(),
+                expected: owner(ordinal, origin, genesis),
+            });
         }
+        Ok(identity)
     }
 
     /// Writes the identity into an unused directory. From here on it is that node's for good.
@@ -226,7 +217,7 @@ pub(crate) fn make_directory(path: &Path) -> Result<(), Error> {
         return Ok(());
     }
     fs::create_dir(path).map_err(|error| Error::file("create", path, error))?;
-    files::sync_directory(files::parent(path))
+    files::fsync(files::parent(path))
 }
 
 /// The process that has the lock, from the process id that it wrote into the file.

@@ -85,6 +85,11 @@ impl Error {
         Self::Misuse { what: what.into() }
     }
 
+    pub(crate) fn stopped(reason: &str) -> Self {
+        let reason = reason.to_owned();
+        Self::Stopped { reason }
+    }
+
     pub(crate) fn disk(
         action: impl Into<String>,
         source: impl Into<Box<dyn StdError + Send + Sync>>,

@@ -60,10 +60,8 @@ impl DurableFile {
         let Some(text) = unseal(&sealed) else {
             return Err(damaged("its check line does not match the lines before it"));
         };
-        File::open(&self.path)
-            .and_then(|file| file.sync_all())
-            .map_err(|error| Error::file("fsync", &self.path, error))?;
-        sync_directory(parent(&self.path))?;
+        fsync(&self.path)?;
+        fsync(parent(&self.path))?;
         Ok(Some(text.to_owned()))
     }
 
@@ -81,7 +79,7 @@ impl DurableFile {
             Err(error) if error.kind() != io::ErrorKind::NotFound => {
                 Err(Error::file("remove", &self.path, error))
             }
-            Ok(()) | Err(_) => sync_directory(parent(&self.path)),
+            Ok(()) | Err(_) => fsync(parent(&self.path)),
         }
     }
 
@@ -97,10 +95,8 @@ impl DurableFile {
             }
             Err(error) => return Err(Error::file("open", &self.path, error)),
         };
-        let length = file
-            .metadata()
-            .map_err(|error| Error::file("read", &self.path, error))?
-            .len();
+        let length = file.metadata().map(|metadata| metadata.len());
+        let length = length.map_err(|error| Error::file("read", &self.path, error))?;
         if sealed.len() > SECTOR_BYTES || u64::try_from(sealed.len()) != Ok(length) {
             return self.replace_sealed(text);
         }
@@ -120,35 +116,29 @@ const SECTOR_BYTES: usize = 512;
 /// would be an empty file after a power cut. The fsync of the directory makes the rename itself durable.
 pub fn write_durably(path: &Path, bytes: &[u8]) -> Result<(), Error> {
     let temporary = temporary_path(path);
-    let mut file = OpenOptions::new()
-        .write(true)
-        .create(true)
-        .truncate(true)
-        .open(&temporary)
-        .map_err(|error| Error::file("create", &temporary, error))?;
+    let mut file =
+        File::create(&temporary).map_err(|error| Error::file("create", &temporary, error))?;
     file.write_all(bytes)
         .map_err(|error| Error::file("write", &temporary, error))?;
     file.sync_all()
         .map_err(|error| Error::file("fsync", &temporary, error))?;
     fs::rename(&temporary, path).map_err(|error| Error::file("rename", &temporary, error))?;
-    sync_directory(parent(path))
+    fsync(parent(path))
 }
 
-/// Makes the names in a directory durable.
-pub(crate) fn sync_directory(path: &Path) -> Result<(), Error> {
+/// Makes the bytes of a file, or the names in a directory, durable.
+pub(crate) fn fsync(path: &Path) -> Result<(), Error> {
     File::open(path)
-        .and_then(|directory| directory.sync_all())
+        .and_then(|file| file.sync_all())
         .map_err(|error| Error::file("fsync", path, error))
 }
 
 /// Makes every file of a directory durable, then the directory. Database directories have no folders inside.
 pub(crate) fn sync_tree(path: &Path) -> Result<(), Error> {
     for file in list(path)? {
-        File::open(&file)
-            .and_then(|file| file.sync_all())
-            .map_err(|error| Error::file("fsync", &file, error))?;
+        fsync(&file)?;
     }
-    sync_directory(path)
+    fsync(path)
 }
 
 /// Whether `path` is a directory. Unlike [`Path::is_dir`], it does not take a failing disk for a missing directory.
@@ -169,11 +159,8 @@ pub(crate) fn list(path: &Path) -> Result<Vec<PathBuf>, Error> {
     };
     let mut paths = Vec::new();
     for entry in entries {
-        paths.push(
-            entry
-                .map_err(|error| Error::file("list", path, error))?
-                .path(),
-        );
+        let entry = entry.map_err(|error| Error::file("list", path, error))?;
+        paths.push(entry.path());
     }
     paths.sort();
     Ok(paths)

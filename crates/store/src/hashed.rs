@@ -123,7 +123,7 @@ impl HashedFiles {
             deleted = deleted.saturating_add(1);
         }
         if deleted > 0 {
-            files::sync_directory(&self.folder)?;
+            files::fsync(&self.folder)?;
         }
         Ok(deleted)
     }

@@ -18,7 +18,6 @@
 //! The incarnation distinguishes two data directories of one ordinal. A directory restored from a
 //! backup has an old one, and the peers that have seen a newer one refuse it.
 
-use std::fmt;
 use std::str::FromStr;
 
 use crate::error::Error;
@@ -100,27 +99,15 @@ pub(crate) fn owner(ordinal: u64, origin: &str, genesis: &str) -> String {
 }
 
 /// Sixteen random bytes drawn when a data directory is made.
-#[derive(Clone, Copy, PartialEq, Eq, derive_more::Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, derive_more::Debug, derive_more::Display)]
 #[debug("Incarnation({self})")]
+#[display("{:032x}", u128::from_be_bytes(self.0))]
 pub struct Incarnation([u8; 16]);
 
 impl Incarnation {
     /// From bytes that the caller has drawn; this crate has no randomness of its own.
     pub const fn from_bytes(bytes: [u8; 16]) -> Self {
         Self(bytes)
-    }
-
-    /// The bytes.
-    pub const fn to_bytes(self) -> [u8; 16] {
-        self.0
-    }
-}
-
-impl fmt::Display for Incarnation {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0
-            .iter()
-            .try_for_each(|byte| write!(formatter, "{byte:02x}"))
     }
 }
 
@@ -131,11 +118,8 @@ impl FromStr for Incarnation {
         let invalid = || Error::misuse("an incarnation is 32 lowercase hexadecimal digits");
         let number = u128::from_str_radix(text, 16).map_err(|_| invalid())?;
         let incarnation = Self(number.to_be_bytes());
-        if incarnation.to_string() == text {
-            Ok(incarnation)
-        } else {
-            Err(invalid())
-        }
+        let is_canonical = incarnation.to_string() == text;
+        is_canonical.then_some(incarnation).ok_or_else(invalid)
     }
 }
 
@@ -151,9 +135,7 @@ fn is_word(text: &str) -> bool {
 
 fn is_printable(text: &str) -> bool {
     text.starts_with(|first: char| first.is_ascii_graphic())
-        && text
-            .bytes()
-            .all(|byte| byte.is_ascii_graphic() || byte == b' ')
+        && text.bytes().all(|it| it.is_ascii_graphic() || it == b' ')
 }
 
 #[cfg(test)]

@@ -34,7 +34,7 @@ const INFO_LOG_BYTES: usize = MIB;
 const INFO_LOG_FILES: usize = 3;
 
 /// The caches that the two databases of a node share.
-#[derive(derive_more::Debug)]
+#[derive(Clone, derive_more::Debug)]
 #[debug("Memory({} bytes cached)", self.blocks.get_usage())]
 pub(crate) struct Memory {
     blocks: Cache,
@@ -54,14 +54,6 @@ impl Memory {
         table.set_cache_index_and_filter_blocks(true);
         table.set_pin_l0_filter_and_index_blocks_in_cache(true);
         table
-    }
-}
-
-impl Clone for Memory {
-    fn clone(&self) -> Self {
-        Self {
-            blocks: self.blocks.clone(),
-        }
     }
 }
 

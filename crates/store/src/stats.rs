@@ -1,6 +1,6 @@
 //! The sizes and errors that a database reports, for metrics.
 
-use rocksdb::{AsColumnFamilyRef, DB};
+use rocksdb::{ColumnFamily, DB, properties as names};
 
 /// Sizes and health of one database, summed over its tables.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -20,36 +20,27 @@ pub struct DatabaseStats {
 }
 
 impl DatabaseStats {
-    pub(crate) fn read<'a, F>(database: &DB, families: impl Iterator<Item = &'a F>) -> Self
-    where
-        F: AsColumnFamilyRef + 'a,
-    {
-        use rocksdb::properties as names;
+    pub(crate) fn read<'a>(
+        database: &DB,
+        families: impl Iterator<Item = &'a ColumnFamily>,
+    ) -> Self {
         let mut stats = Self::default();
         for family in families {
-            let value = |name: &rocksdb::properties::PropName| {
-                database
-                    .property_int_value_cf(family, name)
-                    .ok()
-                    .flatten()
-                    .unwrap_or(0)
+            let value = |name: &names::PropName| {
+                let value = database.property_int_value_cf(family, name);
+                value.ok().flatten().unwrap_or(0)
             };
-            let add = |sum: &mut u64, more: u64| *sum = sum.saturating_add(more);
-            add(
-                &mut stats.memtable_bytes,
-                value(names::CUR_SIZE_ALL_MEM_TABLES),
-            );
+            let add =
+                |sum: &mut u64, name: &names::PropName| *sum = sum.saturating_add(value(name));
+            add(&mut stats.memtable_bytes, names::CUR_SIZE_ALL_MEM_TABLES);
             add(
                 &mut stats.table_reader_bytes,
-                value(names::ESTIMATE_TABLE_READERS_MEM),
+                names::ESTIMATE_TABLE_READERS_MEM,
             );
-            add(
-                &mut stats.table_file_bytes,
-                value(names::LIVE_SST_FILES_SIZE),
-            );
+            add(&mut stats.table_file_bytes, names::LIVE_SST_FILES_SIZE);
             add(
                 &mut stats.pending_compaction_bytes,
-                value(names::ESTIMATE_PENDING_COMPACTION_BYTES),
+                names::ESTIMATE_PENDING_COMPACTION_BYTES,
             );
             // These numbers are the same for every table.
             stats.background_errors = value(names::BACKGROUND_ERRORS);

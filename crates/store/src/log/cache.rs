@@ -18,6 +18,14 @@ pub(super) struct Contents {
     pub(super) last: Option<Entry>,
 }
 
+impl Contents {
+    /// The position of the last entry, or of the last purged one if there is no entry.
+    pub(super) fn last_position(&self) -> Option<Position> {
+        let purged = self.purged.as_ref().map(|purged| purged.position);
+        self.last.as_ref().map(Entry::position).or(purged)
+    }
+}
+
 /// The log as its callers see it, ahead of the disk.
 #[derive(Debug)]
 pub(super) struct LogCache {
@@ -48,12 +56,8 @@ pub(super) struct ReadPlan {
 
 impl LogCache {
     pub(super) fn new(contents: Contents) -> Self {
-        let end = contents
-            .last
-            .as_ref()
-            .map(|entry| entry.index)
-            .or_else(|| contents.purged.as_ref().map(|purged| purged.position.index))
-            .map_or(0, |index| index.saturating_add(1));
+        let last = contents.last_position();
+        let end = last.map_or(0, |last| last.index.saturating_add(1));
         let mut cache = Self {
             purged: contents.purged,
             end,
@@ -109,30 +113,25 @@ impl LogCache {
         let (bounds, _) = self.bounds();
         let mut expected = self.end;
         let mut term = bounds.last.map_or(0, |last| last.term);
-        for Entry {
-            index,
-            term: next_term,
-            payload,
-        } in entries
-        {
-            if *index != expected {
+        for entry in entries {
+            let (index, next_term, bytes) = (entry.index, entry.term, entry.payload.len());
+            if index != expected {
                 return Err(Error::misuse(format!(
                     "entry {index} does not follow the log, which ends before {expected}"
                 )));
             }
-            if *next_term < term {
+            if next_term < term {
                 return Err(Error::misuse(format!(
                     "entry {index} has term {next_term} after term {term}"
                 )));
             }
-            if payload.len() > LogDb::MAX_PAYLOAD {
+            if bytes > LogDb::MAX_PAYLOAD {
                 return Err(Error::misuse(format!(
-                    "entry {index} has {} bytes, more than {}",
-                    payload.len(),
+                    "entry {index} has {bytes} bytes, more than {}",
                     LogDb::MAX_PAYLOAD
                 )));
             }
-            term = *next_term;
+            term = next_term;
             expected = expected.saturating_add(1);
         }
         Ok(())
@@ -164,8 +163,8 @@ impl LogCache {
         let end = end.clamp(self.first(), self.end);
         let cut = end..self.end;
         self.end = end;
-        while self.cached.back().is_some_and(|last| last.index >= end) {
-            self.pop_last();
+        while let Some(entry) = self.cached.pop_back_if(|last| last.index >= end) {
+            self.cached_bytes = self.cached_bytes.saturating_sub(entry.payload.len());
         }
         self.truncations.push_back(end);
         self.generation = self.generation.wrapping_add(1);
@@ -182,12 +181,8 @@ impl LogCache {
         }
         self.purged = Some(upto.clone());
         self.end = self.end.max(new_first);
-        while self
-            .cached
-            .front()
-            .is_some_and(|oldest| oldest.index < new_first)
-        {
-            self.pop_first();
+        while let Some(entry) = self.cached.pop_front_if(|oldest| oldest.index < new_first) {
+            self.cached_bytes = self.cached_bytes.saturating_sub(entry.payload.len());
         }
         self.generation = self.generation.wrapping_add(1);
         Some(first..new_first)
@@ -215,12 +210,9 @@ impl LogCache {
         let flushed_end = self.flushed_end();
         while self.cached_bytes > CACHE_BYTES
             && self.cached.len() > 1
-            && self
-                .cached
-                .front()
-                .is_some_and(|oldest| oldest.index < flushed_end)
+            && let Some(entry) = self.cached.pop_front_if(|it| it.index < flushed_end)
         {
-            self.pop_first();
+            self.cached_bytes = self.cached_bytes.saturating_sub(entry.payload.len());
         }
     }
 
@@ -228,18 +220,15 @@ impl LogCache {
         let start = range.start.max(self.first());
         let end = range.end.min(self.end);
         let first_cached = self.cached.front().map_or(self.end, |oldest| oldest.index);
-        let from_disk = start..end.min(first_cached);
+        let disk_end = end.min(first_cached);
         let mut cached = Vec::new();
         let skipped = usize::try_from(start.saturating_sub(first_cached)).unwrap_or(usize::MAX);
-        let in_range = self
-            .cached
-            .iter()
-            .skip(skipped)
-            .take_while(|entry| entry.index < end);
+        let from_start = self.cached.iter().skip(skipped);
+        let in_range = from_start.take_while(|entry| entry.index < end);
         take_within(&mut cached, in_range.cloned(), max_bytes);
         ReadPlan {
-            from_disk: if start < from_disk.end {
-                from_disk
+            from_disk: if start < disk_end {
+                start..disk_end
             } else {
                 0..0
             },
@@ -251,18 +240,6 @@ impl LogCache {
     fn push(&mut self, entry: Entry) {
         self.cached_bytes = self.cached_bytes.saturating_add(entry.payload.len());
         self.cached.push_back(entry);
-    }
-
-    fn pop_first(&mut self) {
-        if let Some(entry) = self.cached.pop_front() {
-            self.cached_bytes = self.cached_bytes.saturating_sub(entry.payload.len());
-        }
-    }
-
-    fn pop_last(&mut self) {
-        if let Some(entry) = self.cached.pop_back() {
-            self.cached_bytes = self.cached_bytes.saturating_sub(entry.payload.len());
-        }
     }
 }
 

@@ -23,7 +23,7 @@ use super::cache::Contents;
 use super::database::LogDatabase;
 use super::mark::{BootId, Mark};
 use super::wal::{self, WalCondition};
-use super::{Entry, Position, Purged, Recovery};
+use super::{Entry, Position, Recovery};
 use crate::directory::{DataDir, make_directory};
 use crate::error::{self, Error, REPLACE_NODE};
 use crate::files;
@@ -49,14 +49,9 @@ pub(super) fn open(
     if let Some(mark) = &old_mark {
         check_mark_is_ours(mark, identity, file.path())?;
         if files::list(&path)?.is_empty() {
-            return Err(Error::damaged(
-                format!(
-                    "log `{}` is missing, but `{}` says there was one",
-                    path.display(),
-                    file.path().display()
-                ),
-                REPLACE_NODE,
-            ));
+            let (log, mark) = (path.display(), file.path().display());
+            let what = format!("log `{log}` is missing, but `{mark}` says there was one");
+            return Err(Error::damaged(what, REPLACE_NODE));
         }
     }
     make_directory(&path)?;
@@ -66,14 +61,13 @@ pub(super) fn open(
     check_against_mark(&disk, &contents, &metas, old_mark.as_ref(), file.path())?;
 
     let mut mark = Mark::new(identity, boot);
-    mark.position = last_position(&contents);
+    mark.position = contents.last_position();
     mark.sequence = disk.sequence();
-    mark.recovery = match old_mark {
-        Some(Mark {
-            recovery: Recovery::TornTail,
-            ..
-        }) => Recovery::TornTail,
-        Some(_) | None => recovery,
+    let was_torn = old_mark.is_some_and(|old| old.recovery == Recovery::TornTail);
+    mark.recovery = if was_torn {
+        Recovery::TornTail
+    } else {
+        recovery
     };
     // Opening has replayed the write-ahead log into table files and synced them. So all of this is
     // durable, and the mark may cover it.
@@ -150,9 +144,7 @@ fn check_owner(disk: &LogDatabase, identity: &Identity, has_mark: bool) -> Resul
     match disk.owner()? {
         Some(found) if found == text.as_bytes() => Ok(()),
         Some(found) => {
-            let found = String::from_utf8(found)
-                .ok()
-                .and_then(|text| Identity::parse(&text));
+            let found = str::from_utf8(&found).ok().and_then(Identity::parse);
             Err(Error::ForeignDirectory {
                 path: disk.path().to_owned(),
                 found: found.map_or_else(|| "an unknown owner".to_owned(), |found| found.owner()),
@@ -215,12 +207,12 @@ fn check_against_mark(
 ) -> Result<(), Error> {
     let Some(mark) = mark else {
         // A crash after the database was created and before its first mark leaves it empty.
-        if last_position(contents).is_none() && metas.is_empty() {
+        if contents.last_position().is_none() && metas.is_empty() {
             return Ok(());
         }
         return Err(disk.damaged(&format!("its mark `{}` is missing", path.display())));
     };
-    let end = last_position(contents).map(|position| position.index);
+    let end = contents.last_position().map(|position| position.index);
     let marked = mark.position.map(|position| position.index);
     if end < marked {
         let end = end.map_or_else(
@@ -237,12 +229,4 @@ fn check_against_mark(
         )));
     }
     Ok(())
-}
-
-fn last_position(contents: &Contents) -> Option<Position> {
-    let purged = contents
-        .purged
-        .as_ref()
-        .map(|Purged { position, .. }| *position);
-    contents.last.as_ref().map(Entry::position).or(purged)
 }

@@ -38,19 +38,6 @@ pub(super) enum ReadEnd {
     Missing(u64),
 }
 
-impl ReadEnd {
-    pub(super) fn is_whole(self) -> bool {
-        self == Self::Whole
-    }
-
-    pub(super) fn missing(self) -> Option<u64> {
-        match self {
-            Self::Missing(index) => Some(index),
-            Self::Whole | Self::Limited => None,
-        }
-    }
-}
-
 impl LogDatabase {
     pub(super) fn open(
         path: &Path,
@@ -59,13 +46,9 @@ impl LogDatabase {
         tail: TornTailPolicy,
     ) -> Result<Self, rocksdb::Error> {
         let options = options::log(memory, create, tail)?;
-        let database = DB::open_cf_with_opts(
-            &options,
-            path,
-            [(ENTRIES, options.clone()), (META, options.clone())],
-        )?;
+        let families = [ENTRIES, META].map(|name| (name, options.clone()));
         Ok(Self {
-            database,
+            database: DB::open_cf_with_opts(&options, path, families)?,
             path: path.to_owned(),
         })
     }
@@ -97,14 +80,12 @@ impl LogDatabase {
     }
 
     pub(super) fn entry(&self, index: u64) -> Result<Option<Entry>, Error> {
-        let value = self
-            .database
-            .get_pinned_cf(self.family(ENTRIES)?, codec::key(index))
-            .map_err(|error| Error::database("read", &self.path, REPLACE_NODE, error))?;
-        let Some(value) = value else { return Ok(None) };
-        codec::decode(index, &value)
-            .map(Some)
-            .ok_or_else(|| self.bad_entry(index))
+        let family = self.family(ENTRIES)?;
+        let row = self.database.get_pinned_cf(family, codec::key(index));
+        let row = row.map_err(|error| self.read_error(error))?;
+        let decode =
+            |value: &[u8]| codec::decode(index, value).ok_or_else(|| self.bad_entry(index));
+        row.as_deref().map(decode).transpose()
     }
 
     /// The entries of `range` up to the first that is missing, or until `max_bytes` of payload.
@@ -131,7 +112,7 @@ impl LogDatabase {
             entries.push(entry);
             true
         })?;
-        if read_end.is_whole() && expected < range.end {
+        if read_end == ReadEnd::Whole && expected < range.end {
             read_end = ReadEnd::Missing(expected);
         }
         Ok((entries, read_end))
@@ -148,9 +129,8 @@ impl LogDatabase {
             .set_iterate_range(codec::key(range.start).to_vec()..codec::key(range.end).to_vec());
         read_options.set_verify_checksums(true);
         read_options.fill_cache(false);
-        let mut iterator = self
-            .database
-            .raw_iterator_cf_opt(self.family(ENTRIES)?, read_options);
+        let family = self.family(ENTRIES)?;
+        let mut iterator = self.database.raw_iterator_cf_opt(family, read_options);
         iterator.seek_to_first();
         while let Some((key, value)) = iterator.item() {
             let Some(index) = codec::index(key) else {
@@ -163,9 +143,7 @@ impl LogDatabase {
             iterator.next();
         }
         // An iterator that met a bad block ends as if it had reached the end. Only its status shows the difference.
-        iterator
-            .status()
-            .map_err(|error| Error::database("read", &self.path, REPLACE_NODE, error))
+        iterator.status().map_err(|error| self.read_error(error))
     }
 
     /// All values of the caller. There are few.
@@ -183,9 +161,7 @@ impl LogDatabase {
             metas.insert(name.to_owned(), Bytes::copy_from_slice(value));
             iterator.next();
         }
-        iterator
-            .status()
-            .map_err(|error| Error::database("read", &self.path, REPLACE_NODE, error))?;
+        iterator.status().map_err(|error| self.read_error(error))?;
         Ok(metas)
     }
 
@@ -193,10 +169,8 @@ impl LogDatabase {
         let Some(value) = self.meta_row(PURGED)? else {
             return Ok(None);
         };
-        let purged = codec::decode_purged(&value);
-        purged
-            .map(Some)
-            .ok_or_else(|| self.damaged("an unreadable purged position"))
+        let damaged = || self.damaged("an unreadable purged position");
+        codec::decode_purged(&value).map(Some).ok_or_else(damaged)
     }
 
     /// The text of the identity that the database was created for.
@@ -278,12 +252,9 @@ impl LogDatabase {
     }
 
     pub(super) fn stats(&self) -> DatabaseStats {
-        DatabaseStats::read(
-            &self.database,
-            [ENTRIES, META]
-                .iter()
-                .filter_map(|name| self.database.cf_handle(name)),
-        )
+        let names = [ENTRIES, META].into_iter();
+        let families = names.filter_map(|name| self.database.cf_handle(name));
+        DatabaseStats::read(&self.database, families)
     }
 
     pub(super) fn missing_entry(&self, index: u64) -> Error {
@@ -291,10 +262,8 @@ impl LogDatabase {
     }
 
     pub(super) fn damaged(&self, what: &str) -> Error {
-        Error::damaged(
-            format!("log `{}` is damaged: {what}", self.path.display()),
-            REPLACE_NODE,
-        )
+        let what = format!("log `{}` is damaged: {what}", self.path.display());
+        Error::damaged(what, REPLACE_NODE)
     }
 
     /// Moves every entry into table files below the first level, which otherwise happens only in a long night.
@@ -306,6 +275,10 @@ impl LogDatabase {
             .compact_range_cf(family, None::<&[u8]>, None::<&[u8]>);
     }
 
+    fn read_error(&self, error: rocksdb::Error) -> Error {
+        Error::database("read", &self.path, REPLACE_NODE, error)
+    }
+
     fn bad_entry(&self, index: u64) -> Error {
         self.damaged(&format!("entry {index} does not match its checksum"))
     }
@@ -313,7 +286,7 @@ impl LogDatabase {
     fn meta_row(&self, key: &[u8]) -> Result<Option<Vec<u8>>, Error> {
         self.database
             .get_cf(self.family(META)?, key)
-            .map_err(|error| Error::database("read", &self.path, REPLACE_NODE, error))
+            .map_err(|error| self.read_error(error))
     }
 
     fn family(&self, name: &str) -> Result<&ColumnFamily, Error> {

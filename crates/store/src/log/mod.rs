@@ -40,8 +40,7 @@ use crate::directory::DataDir;
 use crate::error::Error;
 use crate::identity::Identity;
 use crate::stats::DatabaseStats;
-use check::OpenedLog;
-use database::LogDatabase;
+use database::{LogDatabase, ReadEnd};
 pub use mark::BootId;
 use queue::{Operation, SharedQueue};
 use writer::{Commit, Writer};
@@ -127,20 +126,14 @@ pub struct Group {
 /// Receives the events of a log. Called on the writer's thread, so it must not block.
 pub trait LogObserver: Send + Sync {
     /// A group was written.
-    fn group_written(&self, group: &Group) {
-        let _ = group;
-    }
+    fn group_written(&self, _group: &Group) {}
 
     /// Everything below `end` is now durable. Call [`LogDb::flushed_end`] again before a decision
     /// that depends on it: a truncation lowers it at once and is not reported here.
-    fn flushed(&self, end: u64) {
-        let _ = end;
-    }
+    fn flushed(&self, _end: u64) {}
 
     /// The writer has stopped after an error and will never write again: end the process.
-    fn stopped(&self, reason: &str) {
-        let _ = reason;
-    }
+    fn stopped(&self, _reason: &str) {}
 }
 
 impl LogObserver for () {}
@@ -199,22 +192,17 @@ impl LogDb {
         options: LogOptions,
         commit: Commit,
     ) -> Result<Self, Error> {
-        let OpenedLog {
-            disk,
-            contents,
-            metas,
-            mark,
-        } = check::open(directory, identity, options.boot)?;
-        let recovery = mark.recovery;
-        let purged = contents.purged.as_ref().map(|purged| purged.position);
-        let disk = Arc::new(disk);
-        let shared = Arc::new(SharedQueue::new(contents, metas));
+        let log = check::open(directory, identity, options.boot)?;
+        let recovery = log.mark.recovery;
+        let purged = log.contents.purged.as_ref().map(|purged| purged.position);
+        let disk = Arc::new(log.disk);
+        let shared = Arc::new(SharedQueue::new(log.contents, log.metas));
         let writer = Writer::new(
             Arc::clone(&shared),
             Arc::clone(&disk),
             commit,
             directory.mark_file(),
-            mark,
+            log.mark,
             purged,
             options.observer,
         );
@@ -256,10 +244,8 @@ impl LogDb {
     /// Removes every entry after `after`, or all entries if it is `None`. The mark is lowered
     /// durably before that. [`LogDb::flushed_end`] is lower as soon as this returns.
     pub fn truncate_after(&self, after: Option<u64>, done: Done) {
-        self.shared.submit(Operation::Truncate {
-            end: after.map_or(0, |index| index.saturating_add(1)),
-            done,
-        });
+        let end = after.map_or(0, |index| index.saturating_add(1));
+        self.shared.submit(Operation::Truncate { end, done });
     }
 
     /// Removes every entry up to and including `upto`, and keeps its term and `label` instead.
@@ -267,13 +253,9 @@ impl LogDb {
     /// `upto` may lie beyond the end. A snapshot then replaces the whole log, which continues at
     /// `upto.index + 1`. The caller must have that snapshot on disk before the call.
     pub fn purge_to(&self, upto: Position, label: Bytes, done: Done) {
-        self.shared.submit(Operation::Purge {
-            upto: Purged {
-                position: upto,
-                label,
-            },
-            done,
-        });
+        let position = upto;
+        let upto = Purged { position, label };
+        self.shared.submit(Operation::Purge { upto, done });
     }
 
     /// Rewrites the log's files, so that nothing of a purged entry is left on the disk. Returns
@@ -285,9 +267,8 @@ impl LogDb {
         let (done, written) = std::sync::mpsc::sync_channel(1);
         let done = Box::new(move |result| drop(done.send(result)));
         self.save_meta(REWRITE_KEY, Bytes::new(), done);
-        written.recv().map_err(|_| Error::Stopped {
-            reason: "its writer has ended".to_owned(),
-        })??;
+        let ended = |_| Error::stopped("its writer has ended");
+        written.recv().map_err(ended)??;
         self.disk.rewrite()
     }
 
@@ -325,12 +306,12 @@ impl LogDb {
             if self.shared.generation() != plan.generation {
                 continue;
             }
-            if let Some(missing) = extent.missing() {
+            if let ReadEnd::Missing(missing) = extent {
                 return Err(self.disk.missing_entry(missing));
             }
-            if extent.is_whole() {
+            if extent == ReadEnd::Whole {
                 let used: usize = entries.iter().map(|entry| entry.payload.len()).sum();
-                queue::take_within(&mut entries, plan.cached, max_bytes.saturating_sub(used));
+                cache::take_within(&mut entries, plan.cached, max_bytes.saturating_sub(used));
             }
             return Ok(entries);
         }
@@ -381,11 +362,8 @@ impl LogDb {
     /// refused.
     pub fn close(&self) -> Result<(), Error> {
         self.shared.close();
-        let thread = self
-            .writer
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .take();
+        let writer = self.writer.lock();
+        let thread = writer.unwrap_or_else(PoisonError::into_inner).take();
         // A completion may drop the last reference to its log, and the writer's thread cannot wait
         // for itself.
         if let Some(thread) = thread

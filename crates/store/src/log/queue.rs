@@ -9,7 +9,6 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-pub(super) use super::cache::take_within;
 use super::cache::{Contents, LogCache, ReadPlan};
 use super::{Bounds, Done, Entry, Purged};
 use crate::error::Error;
@@ -68,7 +67,7 @@ impl Operation {
     }
 
     /// Reports the result to the caller, if there is a callback.
-    fn finish(self, result: Result<(), Error>) {
+    pub(super) fn finish(self, result: Result<(), Error>) {
         match self {
             Self::Append { done, .. }
             | Self::SaveMeta { done, .. }
@@ -85,12 +84,6 @@ pub(super) struct AcceptedOperation {
     pub(super) operation: Operation,
     /// The indexes that a truncation or a purge removes.
     pub(super) removed: Range<u64>,
-}
-
-impl AcceptedOperation {
-    pub(super) fn finish(self, result: Result<(), Error>) {
-        self.operation.finish(result);
-    }
 }
 
 /// What the writer does next.
@@ -135,14 +128,11 @@ enum Phase {
 
 impl Phase {
     fn refusal(&self) -> Option<Error> {
-        let reason = match self {
-            Self::Open => return None,
-            Self::Closing | Self::Closed => "it was closed",
-            Self::Stopped(reason) => reason,
-        };
-        Some(Error::Stopped {
-            reason: reason.to_owned(),
-        })
+        match self {
+            Self::Open => None,
+            Self::Closing | Self::Closed => Some(Error::stopped("it was closed")),
+            Self::Stopped(reason) => Some(Error::stopped(reason)),
+        }
     }
 }
 
@@ -169,19 +159,16 @@ impl SharedQueue {
     pub(super) fn submit(&self, operation: Operation) {
         let mut state = self.lock();
         while state.queued_bytes > QUEUE_BYTES && matches!(state.phase, Phase::Open) {
-            state = self
-                .has_space
-                .wait(state)
-                .unwrap_or_else(PoisonError::into_inner);
+            let waited = self.has_space.wait(state);
+            state = waited.unwrap_or_else(PoisonError::into_inner);
         }
         match state.accept(&operation) {
             Ok(removed) => {
                 let is_delayed =
                     state.delays_notes && matches!(operation, Operation::NoteMeta { .. });
                 state.queued_bytes = state.queued_bytes.saturating_add(operation.bytes());
-                state
-                    .queue
-                    .push_back(AcceptedOperation { operation, removed });
+                let accepted = AcceptedOperation { operation, removed };
+                state.queue.push_back(accepted);
                 // Lowered under the lock. Otherwise the writer could raise it in between.
                 self.flushed_end
                     .store(state.cache.flushed_end(), Ordering::Release);
@@ -285,12 +272,7 @@ impl SharedQueue {
     }
 
     pub(super) fn closed_cleanly(&self) -> Result<(), Error> {
-        match &self.lock().phase {
-            Phase::Stopped(reason) => Err(Error::Stopped {
-                reason: reason.clone(),
-            }),
-            Phase::Open | Phase::Closing | Phase::Closed => Ok(()),
-        }
+        self.lock_for_read().map(drop)
     }
 
     pub(super) fn bounds(&self) -> Result<(Bounds, Option<u64>), Error> {
@@ -298,8 +280,7 @@ impl SharedQueue {
     }
 
     pub(super) fn plan_read(&self, range: Range<u64>, max_bytes: usize) -> Result<ReadPlan, Error> {
-        self.lock_for_read()
-            .map(|state| state.cache.plan_read(range, max_bytes))
+        Ok(self.lock_for_read()?.cache.plan_read(range, max_bytes))
     }
 
     pub(super) fn generation(&self) -> u64 {
@@ -307,8 +288,7 @@ impl SharedQueue {
     }
 
     pub(super) fn meta(&self, key: &str) -> Result<Option<Bytes>, Error> {
-        self.lock_for_read()
-            .map(|state| state.metas.get(key).cloned())
+        Ok(self.lock_for_read()?.metas.get(key).cloned())
     }
 
     pub(super) fn flushed_end(&self) -> u64 {
@@ -327,9 +307,7 @@ impl SharedQueue {
     fn lock_for_read(&self) -> Result<MutexGuard<'_, State>, Error> {
         let state = self.lock();
         match &state.phase {
-            Phase::Stopped(reason) => Err(Error::Stopped {
-                reason: reason.clone(),
-            }),
+            Phase::Stopped(reason) => Err(Error::stopped(reason)),
             Phase::Open | Phase::Closing | Phase::Closed => Ok(state),
         }
     }

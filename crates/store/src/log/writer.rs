@@ -101,12 +101,8 @@ impl Writer {
             observer: Arc::clone(&self.observer),
         };
         loop {
-            let mark_at = if self.is_mark_stale {
-                self.marked_at.checked_add(self.mark_interval)
-            } else {
-                None
-            };
-            match self.shared.next(mark_at) {
+            let mark_at = self.marked_at.checked_add(self.mark_interval);
+            match self.shared.next(mark_at.filter(|_| self.is_mark_stale)) {
                 NextWrite::Group(group) => {
                     if !self.write_or_stop(group) {
                         return;
@@ -145,7 +141,7 @@ impl Writer {
         let old_end = self.shared.flushed_end();
         let flushed_end = self.shared.written(&group);
         for accepted in group {
-            accepted.finish(Ok(()));
+            accepted.operation.finish(Ok(()));
         }
         if flushed_end != old_end {
             self.observer.flushed(flushed_end);
@@ -249,11 +245,7 @@ impl Writer {
         let Some(end) = lowest.min() else {
             return Ok(());
         };
-        if self
-            .mark
-            .position
-            .is_some_and(|position| position.index >= end)
-        {
+        if self.mark.position.is_some_and(|marked| marked.index >= end) {
             self.mark.position = self.position_before(end)?;
             self.mark.save(&self.mark_file)?;
         }
@@ -300,10 +292,10 @@ impl Writer {
         self.observer.stopped(&reason);
         let mut first_error = Some(error);
         for accepted in group.into_iter().chain(queued) {
-            let error = first_error.take().unwrap_or_else(|| Error::Stopped {
-                reason: reason.clone(),
-            });
-            accepted.finish(Err(error));
+            let error = first_error
+                .take()
+                .unwrap_or_else(|| Error::stopped(&reason));
+            accepted.operation.finish(Err(error));
         }
     }
 }
@@ -320,10 +312,8 @@ impl Drop for PanicGuard {
             let reason = "its thread panicked";
             let queued = self.shared.stop(reason);
             self.observer.stopped(reason);
-            for operation in queued {
-                operation.finish(Err(Error::Stopped {
-                    reason: reason.to_owned(),
-                }));
+            for accepted in queued {
+                accepted.operation.finish(Err(Error::stopped(reason)));
             }
         }
     }
@@ -334,8 +324,7 @@ fn error_chain(error: &Error) -> String {
     let mut text = error.to_string();
     let mut source = error.source();
     while let Some(cause) = source {
-        text.push_str(": ");
-        text.push_str(&cause.to_string());
+        text = format!("{text}: {cause}");
         source = cause.source();
     }
     text

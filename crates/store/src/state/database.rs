@@ -76,12 +76,12 @@ impl StateDb {
         create: bool,
     ) -> Result<Self, Error> {
         let options = options::state(memory, create);
-        let to_error = |error| open_error(path, error);
         if path.join("CURRENT").exists() {
             refuse_unknown_tables(path, tables, &options)?;
         }
         let families = tables.iter().map(|table| (*table, options.clone()));
-        let database = DB::open_cf_with_opts(&options, path, families).map_err(to_error)?;
+        let database = DB::open_cf_with_opts(&options, path, families)
+            .map_err(|error| open_error(path, error))?;
         Ok(Self::new(database, path, tables))
     }
 
@@ -120,10 +120,8 @@ impl StateDb {
     /// Visits every row of `table` whose key begins with `prefix`, in the order of the keys, until
     /// `visit` stops.
     pub fn scan(&self, table: &str, prefix: &[u8], visit: &mut Visit<'_>) -> Result<(), Error> {
-        let read_options = prefix_options(prefix);
-        let iterator = self
-            .database
-            .raw_iterator_cf_opt(self.family(table)?, read_options);
+        let (family, options) = (self.family(table)?, prefix_options(prefix));
+        let iterator = self.database.raw_iterator_cf_opt(family, options);
         self.walk(iterator, prefix, visit)
     }
 
@@ -139,16 +137,14 @@ impl StateDb {
                 None => changes.delete_cf(family, key),
             }
         }
-        self.database
-            .write(changes)
-            .map_err(|error| self.error_for("write", error))
+        let written = self.database.write(changes);
+        written.map_err(|error| self.error_for("write", error))
     }
 
     /// Makes every batch written so far survive a power cut.
     pub fn sync_wal(&self) -> Result<(), Error> {
-        self.database
-            .flush_wal(true)
-            .map_err(|error| self.error_for("fsync", error))
+        let flushed = self.database.flush_wal(true);
+        flushed.map_err(|error| self.error_for("fsync", error))
     }
 
     /// The state as it is now, for reading while batches go on.
@@ -161,10 +157,8 @@ impl StateDb {
 
     /// Sizes for metrics.
     pub fn stats(&self) -> DatabaseStats {
-        let families = self
-            .tables
-            .iter()
-            .filter_map(|table| self.database.cf_handle(table));
+        let tables = self.tables.iter();
+        let families = tables.filter_map(|table| self.database.cf_handle(table));
         DatabaseStats::read(&self.database, families)
     }
 
@@ -322,10 +316,8 @@ impl StateSnapshot<'_> {
 
     /// Like [`StateDb::scan`], at that moment.
     pub fn scan(&self, table: &str, prefix: &[u8], visit: &mut Visit<'_>) -> Result<(), Error> {
-        let family = self.state.family(table)?;
-        let iterator = self
-            .snapshot
-            .raw_iterator_cf_opt(family, prefix_options(prefix));
+        let (family, options) = (self.state.family(table)?, prefix_options(prefix));
+        let iterator = self.snapshot.raw_iterator_cf_opt(family, options);
         self.state.walk(iterator, prefix, visit)
     }
 }

@@ -57,14 +57,9 @@ impl StateStore {
             Some(generation) => {
                 let path = generation_path(&folder, generation);
                 if !files::is_directory(&path)? {
-                    return Err(Error::damaged(
-                        format!(
-                            "state `{}` is missing, but `{}` names it",
-                            path.display(),
-                            pointer.path().display()
-                        ),
-                        REBUILD_ADVICE,
-                    ));
+                    let (state, pointer) = (path.display(), pointer.path().display());
+                    let what = format!("state `{state}` is missing, but `{pointer}` names it");
+                    return Err(Error::damaged(what, REBUILD_ADVICE));
                 }
                 generation
             }
@@ -118,16 +113,14 @@ impl StateStore {
     /// When this returns, the new state survives a power cut. If it fails, the old one is still current. The old one is
     /// deleted when its last user drops it.
     pub fn install(&self, incoming: &Path) -> Result<Arc<StateDb>, Error> {
-        let mut installed = self
-            .generation
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
+        let installed = self.generation.lock();
+        let mut installed = installed.unwrap_or_else(PoisonError::into_inner);
         let generation = installed.saturating_add(1);
         let path = generation_path(&self.folder, generation);
         files::sync_tree(incoming)?;
         files::remove_tree(&path)?;
         fs::rename(incoming, &path).map_err(|error| Error::file("rename", incoming, error))?;
-        files::sync_directory(&self.folder)?;
+        files::fsync(&self.folder)?;
         // Opened before it becomes current: a snapshot that does not open must not replace a state that does.
         let database = match StateDb::open(&path, &self.tables, &self.memory, false) {
             Ok(database) => Arc::new(database),
@@ -176,8 +169,8 @@ impl DataDir {
             };
             fs::rename(path, target.join(name))
                 .map_err(|error| Error::file("move", path, error))?;
-            files::sync_directory(&target)?;
-            files::sync_directory(self.root())?;
+            files::fsync(&target)?;
+            files::fsync(self.root())?;
         }
         Ok(target)
     }
@@ -205,19 +198,14 @@ fn create_first(
     for entry in files::list(folder)? {
         let is_first = entry == path && StateDb::open(&path, tables, memory, true)?.is_empty()?;
         if !is_first && !is_incoming(&entry) {
-            return Err(Error::damaged(
-                format!(
-                    "`{}` is missing, but `{}` exists",
-                    pointer.path().display(),
-                    entry.display()
-                ),
-                REBUILD_ADVICE,
-            ));
+            let (pointer, entry) = (pointer.path().display(), entry.display());
+            let what = format!("`{pointer}` is missing, but `{entry}` exists");
+            return Err(Error::damaged(what, REBUILD_ADVICE));
         }
     }
     drop(StateDb::open(&path, tables, memory, true)?);
     files::sync_tree(&path)?;
-    files::sync_directory(folder)?;
+    files::fsync(folder)?;
     write_pointer(pointer, FIRST)?;
     Ok(FIRST)
 }
@@ -254,10 +242,8 @@ fn read_pointer(pointer: &DurableFile) -> Result<Option<u64>, Error> {
         .and_then(|rest| rest.strip_prefix("\ngeneration "))
         .and_then(|rest| number(rest.strip_suffix('\n')?));
     generation.map(Some).ok_or_else(|| {
-        Error::other_version(format!(
-            "`{}` is not a pointer of this version",
-            pointer.path().display()
-        ))
+        let path = pointer.path().display();
+        Error::other_version(format!("`{path}` is not a pointer of this version"))
     })
 }
 
