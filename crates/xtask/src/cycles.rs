@@ -53,12 +53,7 @@ pub(crate) fn problems(sources: &[(String, String)]) -> anyhow::Result<Vec<Strin
 fn module_path(file: &str) -> ModulePath {
     let stem = file.strip_suffix(".rs").unwrap_or(file);
     let mut path: ModulePath = stem.split('/').map(str::to_owned).collect();
-    if path
-        .last()
-        .is_some_and(|last| matches!(last.as_str(), "mod" | "lib" | "main"))
-    {
-        path.pop();
-    }
+    path.pop_if(|last| matches!(last.as_str(), "mod" | "lib" | "main"));
     path
 }
 
@@ -176,10 +171,7 @@ impl Crate {
         let mut problems = Vec::new();
         for (parent, graph) in &graphs {
             let folder_path = [&[folder.to_owned(), "src".to_owned()], *parent].concat();
-            for mut cycle in tarjan_scc(graph)
-                .into_iter()
-                .filter(|component| component.len() > 1)
-            {
+            for mut cycle in tarjan_scc(graph).into_iter().filter(|it| it.len() > 1) {
                 cycle.sort_unstable();
                 problems.push(format!(
                     "{}: {} need each other; move what they share into a module below them",
@@ -192,9 +184,7 @@ impl Crate {
     }
 
     fn is_test_module(&self, module: &[String]) -> bool {
-        self.test_modules
-            .iter()
-            .any(|test_module| module.starts_with(test_module))
+        self.test_modules.iter().any(|it| module.starts_with(it))
     }
 }
 

@@ -34,22 +34,11 @@ pub fn generated(root: &Path) -> anyhow::Result<Vec<(PathBuf, String)>> {
 pub fn write_rules(root: &Path, folder: &Path) -> anyhow::Result<()> {
     fs::create_dir_all(folder).with_context(|| format!("create `{}`", folder.display()))?;
     for path in dashboard_files(root)? {
-        let rules: Vec<Value> = expressions(&path)?
-            .iter()
-            .enumerate()
-            .map(|(n, expression)| {
-                json!({
-                    "record": format!("dashboard:expression_{n}"),
-                    "expr": expression,
-                })
-            })
-            .collect();
+        let rule =
+            |(n, expr)| json!({ "record": format!("dashboard:expression_{n}"), "expr": expr });
+        let rules: Vec<Value> = expressions(&path)?.iter().enumerate().map(rule).collect();
         ensure!(!rules.is_empty(), "`{}` has no expressions", path.display());
-        let name = path
-            .file_stem()
-            .unwrap_or_default()
-            .to_string_lossy()
-            .into_owned();
+        let name = path.file_stem().unwrap_or_default().to_string_lossy();
         // JSON is YAML, so promtool reads it.
         let text = json!({ "groups": [{ "name": name, "rules": rules }] }).to_string();
         let file = folder.join(format!("{name}.yml"));
@@ -63,12 +52,9 @@ pub fn metrics_named(root: &Path) -> anyhow::Result<BTreeSet<String>> {
     let mut texts = all_expressions(root)?;
     for path in files_with_extension(&root.join("ops/prometheus/rules"), "yml")? {
         let rules = fs::read_to_string(&path)?;
-        texts.extend(
-            rules
-                .lines()
-                .filter_map(|line| line.trim().strip_prefix("expr:"))
-                .map(str::to_owned),
-        );
+        let lines = rules.lines().map(str::trim);
+        let expressions = lines.filter_map(|line| line.strip_prefix("expr:"));
+        texts.extend(expressions.map(str::to_owned));
     }
     Ok(texts.iter().flat_map(|text| metric_names(text)).collect())
 }
@@ -104,11 +90,10 @@ fn expressions(path: &Path) -> anyhow::Result<Vec<String>> {
         .collect())
 }
 
-fn json_array<'a>(value: &'a Value, name: &str) -> &'a [Value] {
-    value
-        .get(name)
-        .and_then(Value::as_array)
-        .map_or(&[], Vec::as_slice)
+/// The array in the field `name`; empty if there is none.
+pub(crate) fn json_array<'a>(value: &'a Value, name: &str) -> &'a [Value] {
+    let array = value.get(name).and_then(Value::as_array);
+    array.map_or(&[], Vec::as_slice)
 }
 
 fn dashboard_files(root: &Path) -> anyhow::Result<Vec<PathBuf>> {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::Command;
 
-use anyhow::{Context, ensure};
+use crate::command::stdout_of;
 
 const SMALL_CRATES: [&str; 2] = ["client-core", "witness-server"];
 
@@ -18,38 +18,19 @@ const FORBIDDEN_PACKAGES: [&str; 4] = ["async-imap", "image", "mail-parser", "pd
 pub(crate) fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
     let mut problems = Vec::new();
     for name in SMALL_CRATES {
-        let output = Command::new("cargo")
-            .args([
-                "tree",
-                "--locked",
-                "--edges",
-                "no-dev",
-                "--prefix",
-                "none",
-                "--package",
-                name,
-            ])
-            .current_dir(root)
-            .output()
-            .context("run cargo tree")?;
-        ensure!(
-            output.status.success(),
-            "{}",
-            String::from_utf8_lossy(&output.stderr)
-        );
-        problems.extend(tree_problems(name, &String::from_utf8(output.stdout)?));
+        let mut cargo = Command::new("cargo");
+        cargo.args(["tree", "--locked", "--edges", "no-dev"]);
+        cargo.args(["--prefix", "none", "--package", name]);
+        let tree = stdout_of(&mut cargo, root, "cargo tree")?;
+        problems.extend(tree_problems(name, &String::from_utf8(tree)?));
     }
     Ok(problems)
 }
 
 fn tree_problems(name: &str, tree: &str) -> Vec<String> {
-    let packages: BTreeSet<&str> = tree
-        .lines()
-        .map(|line| line.trim_end_matches(" (*)"))
-        .collect();
-    let names = packages
-        .iter()
-        .filter_map(|package| package.split(' ').next());
+    let lines = tree.lines().map(|line| line.trim_end_matches(" (*)"));
+    let packages: BTreeSet<&str> = lines.collect();
+    let names = packages.iter().filter_map(|line| line.split(' ').next());
     let forbidden = names.filter(|package| FORBIDDEN_PACKAGES.contains(package));
     let mut problems: Vec<String> = forbidden
         .map(|package| format!("`{name}` must not depend on `{package}`"))

@@ -1,11 +1,11 @@
 //! The tasks behind `cargo xtask`, as functions, so that tests run the same ones.
 
 mod boards;
+mod command;
 mod cycles;
 pub mod dashboards;
 mod footprint;
 pub mod manual;
-mod metadata;
 pub mod openapi;
 mod panels;
 pub mod tidy;

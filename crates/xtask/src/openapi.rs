@@ -14,6 +14,7 @@ use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 
 const OPENAPI_FILE: &str = "client/web/openapi.json";
+const SCHEMAS_PATH: &str = "/components/schemas";
 
 /// Schemas by name.
 pub type Schemas = Map<String, Value>;
@@ -29,7 +30,7 @@ pub fn requests(add: impl FnOnce(&mut SchemaGenerator)) -> Schemas {
 }
 
 fn generate(mut settings: SchemaSettings, add: impl FnOnce(&mut SchemaGenerator)) -> Schemas {
-    settings.definitions_path = "/components/schemas".into();
+    settings.definitions_path = SCHEMAS_PATH.into();
     let mut generator = settings.into_generator();
     add(&mut generator);
     let mut schemas = generator.take_definitions(true);
@@ -80,10 +81,8 @@ fn name_variants(name: &str, schema: &mut Value, named_schemas: &mut Schemas) {
         });
         let description =
             as_text(schema.get("description")).to_owned() + &meanings.collect::<String>();
-        variants.insert(
-            0,
-            json!({ "type": "string", "enum": words, "description": description }),
-        );
+        let merged = json!({ "type": "string", "enum": words, "description": description });
+        variants.insert(0, merged);
     }
     match variants.as_slice() {
         [Value::Object(only)] if !plain.is_empty() => schema.extend(only.clone()),
@@ -132,14 +131,10 @@ pub fn compare(change: impl FnOnce(&mut Value, &mut Schemas)) -> anyhow::Result<
     file.lock()?;
     let current = std::io::read_to_string(&file)?;
     let mut document: Value = serde_json::from_str(&current)?;
-    let schemas = document
-        .pointer_mut("/components/schemas")
-        .context("no schemas")?;
+    let schemas = document.pointer_mut(SCHEMAS_PATH).context("no schemas")?;
     let mut schemas = serde_json::from_value(schemas.take())?;
     change(&mut document, &mut schemas);
-    *document
-        .pointer_mut("/components/schemas")
-        .context("no schemas")? = schemas.into();
+    *document.pointer_mut(SCHEMAS_PATH).context("no schemas")? = schemas.into();
     let expected = format!("{document:#}\n");
     if is_update {
         file.set_len(0)?;

@@ -7,12 +7,13 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, ensure};
 use serde_json::Value;
 
+use crate::command::stdout_of;
 use crate::cycles;
+use crate::dashboards::json_array;
 use crate::footprint;
-use crate::metadata::metadata;
 
 /// The crates that must be `no_std`, which keeps out clocks, sockets, files, threads and random
 /// order.
@@ -89,10 +90,7 @@ fn fenced_block<'a>(document: &'a str, heading: &str) -> anyhow::Result<&'a str>
 fn documented_dependencies(document: &str) -> anyhow::Result<BTreeMap<String, BTreeSet<String>>> {
     let block = fenced_block(document, "arrows")?;
     let mut arrows = BTreeMap::new();
-    for line in block.lines().filter(|line| line.contains('→')) {
-        let Some((from, to)) = line.split_once('→') else {
-            bail!("no arrow in `{line}`")
-        };
+    for (from, to) in block.lines().filter_map(|line| line.split_once('→')) {
         let to = to.split_whitespace().map(str::to_owned).collect();
         let before = arrows.insert(from.trim().to_owned(), to);
         ensure!(before.is_none(), "`{}` is drawn twice", from.trim());
@@ -102,11 +100,12 @@ fn documented_dependencies(document: &str) -> anyhow::Result<BTreeMap<String, BT
 
 /// The members that each member's manifest depends on, without the dependencies of its tests.
 fn actual_dependencies(root: &Path) -> anyhow::Result<BTreeMap<String, BTreeSet<String>>> {
-    let metadata = metadata(root, &["--no-deps", "--offline"])?;
-    let packages = metadata
-        .get("packages")
-        .and_then(Value::as_array)
-        .context("no packages")?;
+    let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    cargo.args(["metadata", "--format-version", "1"]);
+    cargo.args(["--locked", "--no-deps", "--offline"]);
+    let metadata: Value = serde_json::from_slice(&stdout_of(&mut cargo, root, "cargo metadata")?)?;
+    let packages = metadata.get("packages").and_then(Value::as_array);
+    let packages = packages.context("no packages")?;
     let members: BTreeSet<String> = packages.iter().map(name).collect();
     Ok(packages
         .iter()
@@ -115,25 +114,16 @@ fn actual_dependencies(root: &Path) -> anyhow::Result<BTreeMap<String, BTreeSet<
 }
 
 fn name(value: &Value) -> String {
-    value
-        .get("name")
-        .and_then(Value::as_str)
-        .unwrap_or_default()
-        .to_owned()
+    let name = value.get("name").and_then(Value::as_str);
+    name.unwrap_or_default().to_owned()
 }
 
 /// The members that a package depends on, without those that only its tests need.
 fn member_dependencies(package: &Value, members: &BTreeSet<String>) -> BTreeSet<String> {
-    let all = package
-        .get("dependencies")
-        .and_then(Value::as_array)
-        .map_or(&[][..], Vec::as_slice);
+    let all = json_array(package, "dependencies");
     let is_normal = |dependency: &&Value| dependency.get("kind").is_none_or(Value::is_null);
-    all.iter()
-        .filter(is_normal)
-        .map(name)
-        .filter(|name| members.contains(name))
-        .collect()
+    let names = all.iter().filter(is_normal).map(name);
+    names.filter(|name| members.contains(name)).collect()
 }
 
 fn compare_dependencies(
@@ -141,11 +131,8 @@ fn compare_dependencies(
     actual: &BTreeMap<String, BTreeSet<String>>,
 ) -> Vec<String> {
     let mut problems = Vec::new();
-    for name in documented
-        .keys()
-        .chain(actual.keys())
-        .collect::<BTreeSet<_>>()
-    {
+    let names: BTreeSet<_> = documented.keys().chain(actual.keys()).collect();
+    for name in names {
         let (Some(documented), Some(actual)) = (documented.get(name), actual.get(name)) else {
             let missing = if actual.contains_key(name) {
                 "drawn"
@@ -193,11 +180,7 @@ fn missing_sources(path: &str, text: &str, sources: &[(String, String)]) -> Vec<
         };
         sources.iter().any(|(file, _)| ends_with_name(file))
     };
-    let is_source = |word: &&str| {
-        Path::new(word)
-            .extension()
-            .is_some_and(|ending| ending == "rs")
-    };
+    let is_source = |word: &&str| Path::new(word).extension().is_some_and(|it| it == "rs");
     text.split('`')
         .filter(|word| is_source(word) && !word.contains(char::is_whitespace))
         .filter(|source_name| !exists(source_name))
@@ -207,21 +190,11 @@ fn missing_sources(path: &str, text: &str, sources: &[(String, String)]) -> Vec<
 
 /// The hand-written files of a pattern that git tracks.
 fn tracked_files(root: &Path, pattern: &str) -> anyhow::Result<Vec<String>> {
-    let output = Command::new("git")
-        .args(["ls-files", pattern])
-        .current_dir(root)
-        .output()
-        .context("run git ls-files")?;
-    ensure!(
-        output.status.success(),
-        "{}",
-        String::from_utf8_lossy(&output.stderr)
-    );
-    Ok(String::from_utf8(output.stdout)?
-        .lines()
-        .filter(|path| !path.contains("/gen/"))
-        .map(str::to_owned)
-        .collect())
+    let mut git = Command::new("git");
+    git.args(["ls-files", pattern]);
+    let paths = String::from_utf8(stdout_of(&mut git, root, "git ls-files")?)?;
+    let paths = paths.lines().filter(|path| !path.contains("/gen/"));
+    Ok(paths.map(str::to_owned).collect())
 }
 
 #[cfg(test)]
