@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::num::NonZeroU32;
 use core::time::Duration;
 
-use crate::night::{Call, simulate};
+use crate::night::{Call, ServedCall, simulate};
 use crate::queue::Lane;
 
 /// The most stations that a plan considers.
@@ -38,18 +38,11 @@ impl Plan {
     /// Simulates the plan with the real queue.
     pub fn forecast(&self) -> Forecast {
         let served = simulate(&self.arrivals(), self.stations, |_, _, _| ());
-        let end_times = served.iter().map(|served_call| {
-            served_call
-                .call
-                .at
-                .saturating_add(served_call.waited)
-                .saturating_add(served_call.call.length)
+        let end_times = served.iter().map(|ServedCall { call, waited, .. }| {
+            call.at.saturating_add(*waited).saturating_add(call.length)
         });
         let cleared = end_times.max().unwrap_or_default();
-        let mut waits: Vec<Duration> = served
-            .iter()
-            .map(|served_call| served_call.waited)
-            .collect();
+        let mut waits: Vec<Duration> = served.iter().map(|call| call.waited).collect();
         waits.sort_unstable();
         let middle = waits.len() / 2;
         Forecast {

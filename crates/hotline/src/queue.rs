@@ -179,21 +179,15 @@ impl Queue {
         };
         let other_calls =
             other_calls.min(u32::try_from(other_lane.calls.len()).unwrap_or(u32::MAX));
-        let total_time = own_lane.average_length(planned).saturating_mul(calls_ahead);
-        let total_time = total_time.saturating_add(
-            other_lane
-                .average_length(planned)
-                .saturating_mul(other_calls),
-        );
+        let own_time = own_lane.average_length(planned).saturating_mul(calls_ahead);
+        let other_length = other_lane.average_length(planned);
+        let total_time = own_time.saturating_add(other_length.saturating_mul(other_calls));
         let turns = calls_ahead.saturating_add(other_calls);
         let length = total_time.checked_div(turns).unwrap_or_default();
 
         // The stations become free one after the other, and again after each call that they take meanwhile.
-        let mut free_in: Vec<Duration> = self
-            .taken
-            .values()
-            .map(|taken| self.time_left(taken, at, planned))
-            .collect();
+        let time_left = |taken| self.time_left(taken, at, planned);
+        let mut free_in: Vec<Duration> = self.taken.values().map(time_left).collect();
         free_in.sort_unstable();
         let stations = u32::try_from(free_in.len()).unwrap_or(u32::MAX);
         let rounds = turns.checked_div(stations)?;

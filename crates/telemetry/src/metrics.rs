@@ -2,6 +2,7 @@
 //! and alert rules are checked against it, and renaming one is a breaking change.
 
 use prometheus::process_collector::ProcessCollector;
+use prometheus::proto::{LabelPair, MetricFamily};
 use prometheus::{Registry, TextEncoder};
 
 use crate::error::MetricsError;
@@ -194,22 +195,13 @@ impl Metrics {
     }
 }
 
-fn catalogue_line(family: &prometheus::proto::MetricFamily) -> String {
+fn catalogue_line(family: &MetricFamily) -> String {
     let kind = format!("{:?}", family.get_field_type()).to_lowercase();
-    let labels: Vec<&str> = family
-        .get_metric()
-        .iter()
-        .take(1)
-        .flat_map(|metric| {
-            metric
-                .get_label()
-                .iter()
-                .map(prometheus::proto::LabelPair::name)
-        })
-        .collect();
-    format!("{} {} {}", family.name(), kind, labels.join(","))
-        .trim_end()
-        .to_owned()
+    let first_series = family.get_metric().iter().take(1);
+    let labels = first_series.flat_map(|series| series.get_label().iter().map(LabelPair::name));
+    let labels: Vec<&str> = labels.collect();
+    let line = format!("{} {kind} {}", family.name(), labels.join(","));
+    line.trim_end().to_owned()
 }
 
 #[cfg(test)]
@@ -282,7 +274,7 @@ The canary (port 7310) and the backups (port 7320) have their own:
 
     #[test]
     fn the_manual_has_every_metric_with_its_meaning() {
-        let row = |family: &prometheus::proto::MetricFamily| {
+        let row = |family: &MetricFamily| {
             let listed = catalogue_line(family);
             let mut words = listed.split(' ');
             let (name, kind) = (words.next().unwrap(), words.next().unwrap());
