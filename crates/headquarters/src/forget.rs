@@ -40,11 +40,9 @@ impl<T: Tables> Rows<'_, T> {
     /// Deletes all personal data, unless the election or a dispute is open.
     pub(crate) fn forget(&mut self, note: &str) -> Result<Answer, Failure> {
         if !self.follows(RuleChange::Forgetting)? {
-            let why = "a node of an earlier release cannot delete it: upgrade all nodes first";
-            return Err(Refusal::StillOpen {
-                why: why.to_owned(),
-            }
-            .into());
+            let why =
+                "a node of an earlier release cannot delete it: upgrade all nodes first".to_owned();
+            return Err(Refusal::StillOpen { why }.into());
         }
         let Forget { time, .. } = self.verify_registrars(note, MIN_REGISTRARS)?;
         let deletions = self.get(DELETIONS, "")?.unwrap_or_default();
@@ -53,10 +51,8 @@ impl<T: Tables> Rows<'_, T> {
             return Ok(Answer::DONE);
         }
         if Some(time) != deletions.times.checked_add(1) {
-            let why = format!(
-                "this was signed for the wrong deletion: sign for number {}",
-                deletions.times.saturating_add(1)
-            );
+            let next = deletions.times.saturating_add(1);
+            let why = format!("this was signed for the wrong deletion: sign for number {next}");
             return Err(Refusal::malformed(why).into());
         }
         if let Some(why) = self.still_open()? {
@@ -65,14 +61,8 @@ impl<T: Tables> Rows<'_, T> {
         let mut kept_rows = self.keep_released_scans()?;
         kept_rows.extend([COUNTS.full_key(""), DELETIONS.full_key("")]);
         self.remove_all_but(&kept_rows)?;
-        self.put(
-            DELETIONS,
-            "",
-            &Forgotten {
-                times: time,
-                at: self.now,
-            },
-        );
+        let at = self.now;
+        self.put(DELETIONS, "", &Forgotten { times: time, at });
         Ok(Answer::DONE)
     }
 

@@ -260,9 +260,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     /// The names of the precincts that have a dispute without an answer, by their ids.
     pub fn disputed(&self) -> Result<BTreeMap<String, String>, Fault> {
         let units = self.rows.disputed_units()?.into_iter();
-        Ok(units
-            .map(|open| (open.unit.id.to_string(), open.unit.name))
-            .collect())
+        let names = units.map(|open| (open.unit.id.to_string(), open.unit.name));
+        Ok(names.collect())
     }
 
     /// The queues.
@@ -330,17 +329,14 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// Everybody with a card, and what they work on.
     pub fn stations(&self) -> Result<Vec<StationView>, Fault> {
-        let sessions = self.rows.all(SESSIONS)?;
+        let (sessions, now) = (self.rows.all(SESSIONS)?, self.rows.now);
         let people = self.rows.all(PEOPLE)?.into_iter();
         let stations = people.map(|person| {
-            let live_sessions = sessions.iter().filter(|session| {
-                session.person == person.number && session.is_live(self.rows.now)
-            });
+            let own_sessions = sessions.iter().filter(|it| it.person == person.number);
+            let live_sessions = own_sessions.filter(|session| session.is_live(now));
             let session = live_sessions.max_by_key(|session| session.seen).cloned();
             let item = self.rows.current_item(person.number)?;
-            let idle_since = session
-                .as_ref()
-                .map(|session| session.since.max(person.free_since));
+            let idle_since = session.as_ref().map(|it| it.since.max(person.free_since));
             let held = item.as_ref().and_then(|item| item.holder);
             let since = held.map(|holder| holder.since).or(idle_since);
             Ok(StationView {
@@ -350,15 +346,13 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 queue: person.queue,
                 ended: person.ended,
                 dismissed: person.dismissed,
-                locked_seconds: person
-                    .pin_lock
-                    .and_then(|lock| lock.seconds_left(self.rows.now)),
+                locked_seconds: person.pin_lock.and_then(|lock| lock.seconds_left(now)),
                 admission: self.decision(person.admission)?,
                 dismissal: self.decision(person.dismissal)?,
                 proven: person.proven,
                 station: session.map(|session| session.station),
                 item: item.map(|item| item.id),
-                for_seconds: since.map(|since| self.rows.now.saturating_sub(since) / 1_000),
+                for_seconds: since.map(|since| now.saturating_sub(since) / 1_000),
             })
         });
         stations.collect()
@@ -381,14 +375,13 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     pub fn doors(&self) -> Result<Vec<AdmissionRequestView>, Fault> {
         let requests = self.rows.all(ADMISSION_REQUESTS)?.into_iter();
         let waiting = requests.filter(|request| request.is_waiting(self.rows.now));
-        Ok(waiting
-            .map(|request| AdmissionRequestView {
-                code: String::new(),
-                station: request.station,
-                name: request.name,
-                key: request.key,
-            })
-            .collect())
+        let views = waiting.map(|request| AdmissionRequestView {
+            code: String::new(),
+            station: request.station,
+            name: request.name,
+            key: request.key,
+        });
+        Ok(views.collect())
     }
 
     /// The state of the chairs' calls, by unit.
@@ -424,9 +417,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     /// Checks a chair's question about the state of her call, a signed [`CallQuestion`], and
     /// returns her unit.
     pub fn verify_call_question(&self, note: &str) -> Result<Result<String, Refusal>, Fault> {
-        let question = self
-            .rows
-            .verify_chair(note, |request: &CallQuestion| &request.unit);
+        let question = self.rows.verify_chair(note, |it: &CallQuestion| &it.unit);
         Failure::split_refusal(question.map(|question| question.unit))
     }
 

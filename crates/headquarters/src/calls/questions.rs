@@ -71,12 +71,7 @@ impl<T: Tables> Author<'_, '_, T> {
         self.rows.require_rule(RuleChange::SettledReadings)?;
         let mut call = self.held_item(id)?;
         check_cells(&figures)?;
-        let is_about_item = |remark: &Remark| {
-            remark
-                .asks
-                .as_ref()
-                .is_some_and(|question| question.about == about)
-        };
+        let is_about_item = |it: &Remark| it.asks.as_ref().is_some_and(|asks| asks.about == about);
         if !call.remarks.iter().any(is_about_item) {
             return Err(Refusal::NoItem.into());
         }

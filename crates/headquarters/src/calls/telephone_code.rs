@@ -43,10 +43,7 @@ impl<T: Tables> Headquarters<'_, T> {
         if let Some(unit) = unit {
             vouchers.retain(|voucher| voucher.unit.as_str() == unit);
         }
-        let units: BTreeSet<UnitId> = vouchers
-            .iter()
-            .map(|voucher| voucher.unit.clone())
-            .collect();
+        let units: BTreeSet<UnitId> = vouchers.iter().map(|it| it.unit.clone()).collect();
         if units.len().saturating_mul(codes.len()) > MAX_COMPARISONS {
             return Ok(Ok(None));
         }
@@ -58,9 +55,8 @@ impl<T: Tables> Headquarters<'_, T> {
         let roster = self.rows.ledger().shared_roster()?;
         Ok(Ok(matched_code.map(|(unit, code, hash)| {
             let roster_unit = roster.as_ref().and_then(|roster| roster.unit(unit));
-            let used = vouchers
-                .iter()
-                .any(|voucher| voucher.hash == hash && voucher.used_by.is_some());
+            let mut matching = vouchers.iter().filter(|voucher| voucher.hash == hash);
+            let used = matching.any(|voucher| voucher.used_by.is_some());
             FoundCode {
                 unit: unit.to_string(),
                 name: roster_unit.map_or_else(|| unit.to_string(), |unit| unit.name.clone()),

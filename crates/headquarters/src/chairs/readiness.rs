@@ -33,14 +33,10 @@ impl<T: Tables> Headquarters<'_, T> {
             view.name.clone_from(&unit.name);
             county_id.clone_into(&mut view.county_id);
             let pools = rules.iter().flat_map(|rules| rules.pools());
-            let pool = pools.filter(|pool| pool.id.as_str() == county_id);
-            let mut names = counties
-                .get(county_id)
-                .copied()
-                .into_iter()
-                .chain(pool.map(|pool| pool.name.as_str()));
-            let county = names.next().unwrap_or(county_id);
-            county.clone_into(&mut view.county);
+            let mut pools = pools.filter(|pool| pool.id.as_str() == county_id);
+            let county = counties.get(county_id).copied();
+            let county = county.or_else(|| Some(pools.next()?.name.as_str()));
+            county.unwrap_or(county_id).clone_into(&mut view.county);
             if let Some(call) = calls.remove(unit.id.as_str()) {
                 let by = self.rows.name_of(call.worker(&present))?;
                 view.call = Some(CallOfChair { by });

@@ -42,9 +42,8 @@ impl<T: Tables> Rows<'_, T> {
 
     /// The leaf of the current report of an item's precinct; 0 if there is none.
     pub(crate) fn current_report(&self, item: &Item) -> Result<u64, Fault> {
-        let head = item
-            .unit_id()
-            .map_or(Ok(None), |unit| self.ledger().head(&unit))?;
+        let unit = item.unit_id();
+        let head = unit.map_or(Ok(None), |unit| self.ledger().head(&unit))?;
         Ok(head.map_or(0, |head| head.index.get()))
     }
 

@@ -39,13 +39,10 @@ impl<T: Tables> Author<'_, '_, T> {
                     .put_chair_call(unit.to_string(), call.phone, call.caller)?
             }
             (unit, None | Some(_)) => {
-                let content = ItemContent::call(
-                    check_line(call.phone)?,
-                    check_line(call.caller)?,
-                    Caller::Other,
-                );
-                self.rows
-                    .new_item(content, unit.map(|unit| unit.to_string()))?
+                let (phone, caller) = (check_line(call.phone)?, check_line(call.caller)?);
+                let content = ItemContent::call(phone, caller, Caller::Other);
+                let unit = unit.map(|unit| unit.to_string());
+                self.rows.new_item(content, unit)?
             }
         };
         add_remark(&mut item, Some(self.person.number), "put in by telephone")?;
@@ -93,10 +90,8 @@ impl<T: Tables> Rows<'_, T> {
             // therefore identified by the unit and their hashes.
             Wish::Photo { images } => {
                 let hashes = images.iter().map(|image| image.hash.as_str());
-                let parts: Vec<&str> = std::iter::once(request.unit.as_str())
-                    .chain(hashes)
-                    .collect();
-                parts.join("\n")
+                let parts = std::iter::once(request.unit.as_str()).chain(hashes);
+                parts.collect::<Vec<_>>().join("\n")
             }
             Wish::Call { .. } | Wish::NoCall | Wish::Answer { .. } | Wish::Progress { .. } => {
                 note.to_owned()
@@ -175,9 +170,8 @@ impl<T: Tables> Rows<'_, T> {
                 && image.bytes <= MAX_IMAGE_BYTES
                 && image.media_type.len() <= 64;
             if !is_valid {
-                return Err(
-                    Refusal::malformed("an image has no valid hash or is too large").into(),
-                );
+                let what = "an image has no valid hash or is too large";
+                return Err(Refusal::malformed(what).into());
             }
             new_images.push(Image {
                 stored: self.is_stored(&image.hash)?,
@@ -202,14 +196,12 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Marks an image as stored, in every open photo item that displays it.
     pub(crate) fn mark_stored(&mut self, hash: &str) -> Result<Answer, Failure> {
-        let known = self.get(IMAGES, hash)?.ok_or(Refusal::NoItem)?;
+        let mut known = self.get(IMAGES, hash)?.ok_or(Refusal::NoItem)?;
         if known.stored {
             return Ok(Answer::DONE);
         }
-        self.put_image(&KnownImage {
-            stored: true,
-            ..known
-        });
+        known.stored = true;
+        self.put_image(&known);
         for mut item in self.open_items_in(Queue::Photos)? {
             let ItemContent::Photo { images, .. } = &mut item.matter else {
                 continue;

@@ -172,10 +172,8 @@ impl<T: Tables> Rows<'_, T> {
     /// The people who are present. Items of absent people go to the next person who takes one.
     pub(crate) fn present_people(&self) -> Result<BTreeSet<PersonNumber>, Fault> {
         let sessions = self.all(SESSIONS)?.into_iter();
-        Ok(sessions
-            .filter(|session| session.is_live(self.now))
-            .map(|session| session.person)
-            .collect())
+        let live_sessions = sessions.filter(|session| session.is_live(self.now));
+        Ok(live_sessions.map(|session| session.person).collect())
     }
 
     /// The oldest photographs from a known sender or, if there are none, the oldest of all. Known senders come first,

@@ -43,11 +43,8 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Ends an item.
     pub(crate) fn close(&mut self, mut item: Item, by: Option<PersonNumber>, how: Ending) {
-        item.end = Some(End {
-            how,
-            by,
-            at: self.now,
-        });
+        let at = self.now;
+        item.end = Some(End { how, by, at });
         self.put_ended(&item);
     }
 
@@ -61,10 +58,8 @@ impl<T: Tables> Rows<'_, T> {
 
     /// The open call of a unit's chair. A caller who only claims to call about the unit does not count as its chair.
     pub(crate) fn open_call_of(&self, unit: &str) -> Result<Option<Item>, Fault> {
-        let items = self.open_items_in(Queue::Calls)?;
-        Ok(items
-            .into_iter()
-            .find(|item| item.unit.as_deref() == Some(unit) && item.is_chair_call()))
+        let mut items = self.open_items_in(Queue::Calls)?.into_iter();
+        Ok(items.find(|item| item.unit.as_deref() == Some(unit) && item.is_chair_call()))
     }
 
     pub(crate) fn taken_refusal(&self, by: PersonNumber) -> Result<Refusal, Fault> {

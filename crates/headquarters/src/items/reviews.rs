@@ -96,16 +96,11 @@ impl<T: Tables> Rows<'_, T> {
             other_units.extend(disputed.map(|open| open.unit.id));
         }
         other_units.retain(|unit| !with_item.contains(unit.as_str()));
-        let mut waiting_count = ledger
-            .counts()?
-            .held
-            .saturating_add(to_u64(other_units.len()));
+        let under_review = ledger.counts()?.held;
+        let mut waiting_count = under_review.saturating_add(to_u64(other_units.len()));
         for unit in with_item {
             let id = UnitId::parse(unit).ok();
-            let standing = match id {
-                Some(id) => ledger.standing(&id)?,
-                None => Standing::Silent,
-            };
+            let standing = id.map_or(Ok(Standing::Silent), |id| ledger.standing(&id))?;
             waiting_count = waiting_count.saturating_sub(u64::from(standing == Standing::Held));
         }
         Ok(waiting_count)

@@ -78,10 +78,7 @@ impl<T: Tables> Author<'_, '_, T> {
                 && matches!(person.role, Role::Operator | Role::Reviewer)
         });
         for queue in Queue::ALL.into_iter().filter(|queue| *queue != target) {
-            let mut in_queue = staff
-                .iter()
-                .filter(|person| person.serves() == queue)
-                .peekable();
+            let mut in_queue = staff.iter().filter(|it| it.serves() == queue).peekable();
             if in_queue.peek().is_some() && in_queue.all(|person| movers.contains(&person.number)) {
                 return Err(Refusal::EmptiesQueue { queue }.into());
             }
@@ -95,11 +92,10 @@ impl<T: Tables> Author<'_, '_, T> {
         self.rows.require_rule(RuleChange::Supervision)?;
         self.require_role(Role::Supervisor)?;
         let item = self.rows.open_item(id)?.ok_or(Refusal::NoItem)?;
-        match item.worker(&self.rows.present_people()?) {
-            Some(other) if other != self.person.number => {
-                Err(self.rows.taken_refusal(other)?.into())
-            }
-            Some(_) | None => Ok(item),
+        let worker = item.worker(&self.rows.present_people()?);
+        if let Some(other) = worker.filter(|worker| *worker != self.person.number) {
+            return Err(self.rows.taken_refusal(other)?.into());
         }
+        Ok(item)
     }
 }

@@ -28,10 +28,8 @@ impl<T: Tables> Author<'_, '_, T> {
     ) -> Result<Answer, Failure> {
         let mut item = self.held_item(id)?;
         check_cells(&cells)?;
-        item.typed = Some(TypedCells {
-            by: self.person.number,
-            cells,
-        });
+        let by = self.person.number;
+        item.typed = Some(TypedCells { by, cells });
         self.rows.put_item(&item);
         Ok(Answer::DONE)
     }
@@ -65,10 +63,7 @@ impl<T: Tables> Author<'_, '_, T> {
     ) -> Result<Answer, Failure> {
         let item = self.held_item(id)?;
         check_cells(&figures)?;
-        if note
-            .as_ref()
-            .is_some_and(|note| note.len() > MAX_TEXT_BYTES)
-        {
+        if note.as_ref().is_some_and(|it| it.len() > MAX_TEXT_BYTES) {
             return Err(Refusal::malformed("the note is too long").into());
         }
         let mut sheet = match item.matter {
@@ -95,9 +90,8 @@ impl<T: Tables> Author<'_, '_, T> {
         let call = self.held_item(id)?;
         if self.rows.listener_of(id)?.is_none() {
             let station = self.session.station.clone();
-            let listener = self
-                .rows
-                .new_item(ItemContent::Listen { call: id, station }, call.unit)?;
+            let content = ItemContent::Listen { call: id, station };
+            let listener = self.rows.new_item(content, call.unit)?;
             self.rows.put_listener(id, listener.id);
         }
         Ok(Answer::with(id))
@@ -130,19 +124,17 @@ impl<T: Tables> Author<'_, '_, T> {
         if let Ending::Recorded { leaf } = ending {
             self.rows.check_recorded(&item, leaf)?;
         }
+        let is_recorded = matches!(ending, Ending::Recorded { .. });
         let partner_item = match &item.matter {
-            ItemContent::Listen { call, .. } if matches!(ending, Ending::Recorded { .. }) => {
-                self.rows.open_item(*call)?
-            }
+            ItemContent::Listen { call, .. } if is_recorded => self.rows.open_item(*call)?,
             ItemContent::Call { .. } => self.rows.listener_of(id)?,
             ItemContent::Listen { .. } | ItemContent::Photo { .. } | ItemContent::Review { .. } => {
                 None
             }
         };
-        if let ItemContent::Photo {
-            mail: Some(mail), ..
-        } = &item.matter
-            && matches!(ending, Ending::Recorded { .. })
+        if let ItemContent::Photo { mail, .. } = &item.matter
+            && let Some(mail) = mail
+            && is_recorded
             && self.rows.follows(RuleChange::PhotographLimits)?
         {
             self.rows
@@ -152,9 +144,7 @@ impl<T: Tables> Author<'_, '_, T> {
         let mut readers = BTreeSet::from([me]);
         for ended_item in [Some(item), partner_item].into_iter().flatten() {
             // Every reader is credited, not only the one who submitted the report.
-            if matches!(ending, Ending::Recorded { .. })
-                && self.rows.follows(RuleChange::SeparateEntries)?
-            {
+            if is_recorded && self.rows.follows(RuleChange::SeparateEntries)? {
                 readers.extend(ended_item.readings.iter().map(|reading| reading.by));
             }
             self.rows.end_item(ended_item, me, ending.clone())?;
@@ -184,11 +174,8 @@ impl<T: Tables> Rows<'_, T> {
         let index = hash.map_or(Ok(None), |hash| ledger.leaf_by_hash(&hash))?;
         let entry = index.map_or(Ok(None), |index| ledger.leaf(index))?;
         let leaf_entry = entry.and_then(|entry| Leaf::parse_entry(&entry).ok());
-        let unit = leaf_entry
-            .as_ref()
-            .and_then(|(leaf, _)| leaf.unit())
-            .map(UnitId::as_str);
-        if unit.is_none() || unit != item.unit.as_deref() {
+        let unit = leaf_entry.as_ref().and_then(|(leaf, _)| leaf.unit());
+        if unit.is_none() || unit.map(UnitId::as_str) != item.unit.as_deref() {
             return Err(Refusal::NotRecorded.into());
         }
         Ok(())
@@ -210,9 +197,8 @@ impl<T: Tables> Rows<'_, T> {
 pub(crate) fn check_cells(cells: &BTreeMap<String, String>) -> Result<(), Refusal> {
     let fits = |text: &String| text.len() <= 100;
     if cells.len() > MAX_CELLS || !cells.iter().all(|(name, cell)| fits(name) && fits(cell)) {
-        return Err(Refusal::malformed(
-            "more or longer figures than a sheet has",
-        ));
+        let what = "more or longer figures than a sheet has";
+        return Err(Refusal::malformed(what));
     }
     Ok(())
 }

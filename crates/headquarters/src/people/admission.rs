@@ -45,12 +45,8 @@ impl<T: Tables> Author<'_, '_, T> {
         if self.session.key.is_some() && key != request.key.as_deref() {
             return Err(Refusal::NoDoor.into());
         }
-        let numbers = self
-            .rows
-            .all(PEOPLE)?
-            .into_iter()
-            .map(|person| person.number.0);
-        let last_number = numbers.max().unwrap_or_default();
+        let people = self.rows.all(PEOPLE)?;
+        let last_number = people.iter().map(|it| it.number.0).max().unwrap_or(0);
         let number = PersonNumber(last_number.saturating_add(1).max(FIRST_CARDLESS));
         let admission = is_guarded.then(|| self.decision_now());
         self.rows.put_person(&Person {

@@ -50,9 +50,8 @@ impl<'a, T: Tables> Rows<'a, T> {
         session: &SecretHash,
         station: String,
     ) -> Result<Answer, Failure> {
-        let number = self
-            .get(CARDS, card.as_str())?
-            .ok_or(Refusal::UnknownCard)?;
+        let number = self.get(CARDS, card.as_str())?;
+        let number = number.ok_or(Refusal::UnknownCard)?;
         let mut person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
         let old_person = person.clone();
         let pin_result = self.try_pin(&mut person, pin)?;
@@ -107,10 +106,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         key: Option<String>,
     ) -> Result<Answer, Failure> {
         let station = check_line(station)?;
-        if self
-            .session(hash)?
-            .is_some_and(|old_session| old_session.key.is_some())
-        {
+        if self.session(hash)?.is_some_and(|old| old.key.is_some()) {
             return Err(Refusal::malformed("this session has begun already").into());
         }
         if self.follows(RuleChange::GuardedDesks)? {

@@ -168,9 +168,8 @@ pub(crate) fn check_printable(text: &str) -> Result<(), Refusal> {
 /// Refuses a text that is too long for one line.
 pub(crate) fn check_line(text: String) -> Result<String, Refusal> {
     if text.len() > MAX_NAME_BYTES {
-        return Err(Refusal::malformed(format!(
-            "a name has more than {MAX_NAME_BYTES} bytes"
-        )));
+        let what = format!("a name has more than {MAX_NAME_BYTES} bytes");
+        return Err(Refusal::malformed(what));
     }
     Ok(text)
 }

@@ -107,12 +107,8 @@ impl<T: Tables> Rows<'_, T> {
 
     fn open_session(&mut self, person: &Person, login: NewSession) -> Result<Answer, Failure> {
         parse_key(&login.key)?;
-        self.begin_session(
-            person.number,
-            &login.session,
-            login.station,
-            Some(login.key),
-        )
+        let key = Some(login.key);
+        self.begin_session(person.number, &login.session, login.station, key)
     }
 }
 
@@ -128,10 +124,7 @@ pub(crate) fn apply_proven_act<T: Tables>(
     let mut session = None;
     let signed_act = Failure::split_refusal(rows.verify(note, 1, |act: &SessionAct| {
         session = rows.session(&act.session)?;
-        Ok(session
-            .iter()
-            .filter_map(|session| session.key.clone())
-            .collect())
+        Ok(session.iter().filter_map(|it| it.key.clone()).collect())
     }))?;
     let session = session.ok_or(Refusal::SignedOut)?;
     let (signed_act, _) = signed_act?;

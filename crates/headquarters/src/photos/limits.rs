@@ -46,10 +46,8 @@ impl<T: Tables> Rows<'_, T> {
     ) -> Result<(), Failure> {
         let known_images = self.all(IMAGES)?;
         let is_mailed = |image: &KnownImage| {
-            image
-                .from
-                .as_ref()
-                .is_some_and(|from| from.starts_with(MAIL_PREFIX))
+            let from = image.from.as_ref();
+            from.is_some_and(|from| from.starts_with(MAIL_PREFIX))
         };
         let is_same_origin = |image: &KnownImage| image.from.as_deref() == Some(quota_owner);
         let exceeds = |quota: Quota, counted: &dyn Fn(&KnownImage) -> bool| {

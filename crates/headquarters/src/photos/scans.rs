@@ -205,11 +205,7 @@ impl<T: Tables> Rows<'_, T> {
             }
             self.put(SCAN_COPIES, &signed_copy.copy.hash, &key);
             (scan.released, scan.waiting) = (Some(signed_copy), None);
-        } else if scan
-            .released
-            .as_ref()
-            .is_none_or(|known| known.copy != signed_copy.copy)
-        {
+        } else if scan.released.as_ref().map(|it| &it.copy) != Some(&signed_copy.copy) {
             // The released copy remains until two people have signed the new one.
             scan.waiting = Some(signed_copy);
         }
@@ -303,12 +299,8 @@ impl<T: Tables> Headquarters<'_, T> {
         let mut signed_scans = self.rows.all(SCANS)?;
         let mut views = Vec::new();
         for item in self.rows.all(ENDED_ITEMS)? {
-            let is_recorded = item
-                .end
-                .as_ref()
-                .is_some_and(|end| matches!(end.how, Ending::Recorded { .. }));
-            let (ItemContent::Photo { images, .. }, Some(unit), true) =
-                (item.matter, item.unit, is_recorded)
+            let (ItemContent::Photo { images, .. }, Some(unit), Some(Ending::Recorded { .. })) =
+                (item.matter, item.unit, item.end.map(|end| end.how))
             else {
                 continue;
             };

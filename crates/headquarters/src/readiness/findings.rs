@@ -24,11 +24,8 @@ const EXTERNAL_TOPICS: [Topic; 4] = [Topic::Nodes, Topic::Phones, Topic::Backup,
 
 /// What `tally doctor --readiness` has found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(
-    test,
-    derive(schemars::JsonSchema),
-    schemars(rename = "ReadinessFindings")
-)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "ReadinessFindings"))]
 pub struct Findings {
     /// The election's id.
     pub election: String,
@@ -91,16 +88,12 @@ impl SharedFindings {
 
     /// The findings that still count.
     pub fn current(&self, now: u64) -> Vec<Check> {
-        self.0
-            .values()
-            .filter(|stored| is_current(stored, now))
-            .cloned()
-            .collect()
+        let current = self.0.values().filter(|stored| is_current(stored, now));
+        current.cloned().collect()
     }
 }
 
 fn is_current(check: &Check, now: u64) -> bool {
-    check
-        .checked
-        .is_some_and(|time| time.abs_diff(now) < VALID_SECONDS)
+    let age = check.checked.map(|time| time.abs_diff(now));
+    age.is_some_and(|age| age < VALID_SECONDS)
 }

@@ -36,11 +36,8 @@ pub struct Readiness {
 
 /// Whether the night can begin.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(
-    test,
-    derive(schemars::JsonSchema),
-    schemars(rename = "ReadinessVerdict")
-)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "ReadinessVerdict"))]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
     /// Every item is proven.
@@ -53,11 +50,8 @@ pub enum Verdict {
 
 /// One item of the checklist. Its sentences are in English.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(
-    test,
-    derive(schemars::JsonSchema),
-    schemars(rename = "ReadinessCheck")
-)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "ReadinessCheck"))]
 pub struct Check {
     /// What was checked.
     #[serde(rename = "check")]
@@ -79,11 +73,8 @@ pub struct Check {
 
 /// The subject of a check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[cfg_attr(
-    test,
-    derive(schemars::JsonSchema),
-    schemars(rename = "ReadinessTopic")
-)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "ReadinessTopic"))]
 #[serde(rename_all = "snake_case")]
 pub enum Topic {
     /// The cluster is healthy.
@@ -106,11 +97,8 @@ pub enum Topic {
 
 /// The result of a check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(
-    test,
-    derive(schemars::JsonSchema),
-    schemars(rename = "ReadinessState")
-)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "ReadinessState"))]
 #[serde(rename_all = "snake_case")]
 pub enum State {
     /// There is evidence for it.

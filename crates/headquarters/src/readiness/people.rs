@@ -86,11 +86,10 @@ impl<T: Tables> Headquarters<'_, T> {
         }
         let mut counties: Vec<CountyChairs> = by_id.into_values().collect();
         for county in &mut counties {
-            let needed = county
-                .chairs
-                .saturating_mul(MIN_PRACTISED_PERCENT)
-                .div_ceil(100);
-            county.lacking = needed.saturating_sub(county.practised);
+            let needed_hundredths = county.chairs.saturating_mul(MIN_PRACTISED_PERCENT);
+            county.lacking = needed_hundredths
+                .div_ceil(100)
+                .saturating_sub(county.practised);
         }
         counties.sort_by_key(|county| std::cmp::Reverse(county.lacking));
         Ok(counties)
@@ -123,9 +122,7 @@ impl<T: Tables> Headquarters<'_, T> {
 fn holders_of_key_files(keys: &[String]) -> u64 {
     let keys = keys.iter().flat_map(|key| VerifierKey::parse_enrolled(key));
     let file_keys = keys.filter(|key| PersonNumber::of_key(key.name()).is_none());
-    let names: BTreeSet<String> = file_keys
-        .map(|key| key.name().as_str().to_owned())
-        .collect();
+    let names: BTreeSet<_> = file_keys.map(|it| it.name().as_str().to_owned()).collect();
     u64::try_from(names.len()).unwrap_or_default()
 }
 

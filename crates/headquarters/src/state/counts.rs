@@ -22,14 +22,10 @@ impl Counts {
     pub(crate) fn totals_for(&mut self, matter: &ItemContent) -> Option<&mut EndedItems> {
         let [chairs, others, photos, reviews] = &mut self.ended;
         match matter {
-            ItemContent::Call {
-                lane: Caller::Chair,
-                ..
-            } => Some(chairs),
-            ItemContent::Call {
-                lane: Caller::Other,
-                ..
-            } => Some(others),
+            ItemContent::Call { lane, .. } => match lane {
+                Caller::Chair => Some(chairs),
+                Caller::Other => Some(others),
+            },
             ItemContent::Listen { .. } => None,
             ItemContent::Photo { .. } => Some(photos),
             ItemContent::Review { .. } => Some(reviews),

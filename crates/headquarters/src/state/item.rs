@@ -395,14 +395,8 @@ impl Item {
     }
 
     /// Whether it is a call of a caller who has proved that she represents a precinct.
-    pub(crate) const fn is_chair_call(&self) -> bool {
-        matches!(
-            self.matter,
-            ItemContent::Call {
-                lane: Caller::Chair,
-                ..
-            }
-        )
+    pub(crate) fn is_chair_call(&self) -> bool {
+        matches!(self.matter, ItemContent::Call { lane, .. } if lane == Caller::Chair)
     }
 
     /// The code word that the operator says first when calling a chair. Her page displays it too.

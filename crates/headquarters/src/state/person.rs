@@ -266,16 +266,10 @@ impl Session {
     /// The answer to the act with this number, if the act came before. An act that is older than all stored ones is
     /// refused.
     pub(crate) fn answer_to(&self, number: u64) -> Option<Answer> {
-        let is_too_old = self.answers.len() >= MAX_STORED_ANSWERS
-            && self
-                .answers
-                .keys()
-                .next()
-                .is_some_and(|oldest| number < *oldest);
-        if is_too_old {
-            return Some(Answer::Refused(Refusal::malformed(
-                "later acts were carried out already",
-            )));
+        let oldest = self.answers.keys().next();
+        if self.answers.len() >= MAX_STORED_ANSWERS && oldest.is_some_and(|it| number < *it) {
+            let refusal = Refusal::malformed("later acts were carried out already");
+            return Some(Answer::Refused(refusal));
         }
         self.answers.get(&number).cloned()
     }

@@ -248,10 +248,8 @@ impl<'a, T: Tables> Rows<'a, T> {
     /// Adds a command's changes, and counts it unless it has only kept a session alive.
     pub(crate) fn add_and_count_changes(&mut self, changes: Changes) -> Result<(), Fault> {
         let (change_count, sessions) = (self.get(CHANGES, "")?.unwrap_or(0), SESSIONS.full_key(""));
-        let is_visible_change = changes
-            .rows
-            .iter()
-            .any(|row| !row.key.starts_with(sessions.as_bytes()));
+        let is_session = |row: &Row| row.key.starts_with(sessions.as_bytes());
+        let is_visible_change = !changes.rows.iter().all(is_session);
         self.overlay.absorb(changes);
         if is_visible_change && self.follows(RuleLevel::TASKS_FOLLOW_LOG)? {
             self.put(CHANGES, "", &change_count.wrapping_add(1));

@@ -37,9 +37,8 @@ impl<T: Tables> Headquarters<'_, T> {
         let items = items.filter(|item| {
             item.unit.as_deref() == Some(unit) && !matches!(item.matter, ItemContent::Listen { .. })
         });
-        let mut history = items
-            .map(|item| self.history_entry(item))
-            .collect::<Result<Vec<_>, _>>()?;
+        let entries = items.map(|item| self.history_entry(item));
+        let mut history = entries.collect::<Result<Vec<_>, _>>()?;
         history.sort_by_key(|item| (item.came, item.id));
         Ok(history)
     }

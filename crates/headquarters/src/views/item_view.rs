@@ -87,11 +87,8 @@ pub struct Difference {
 
 /// One of several sheets in a picture.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(
-    test,
-    derive(schemars::JsonSchema),
-    schemars(rename = "SheetInPicture")
-)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "SheetInPicture"))]
 pub struct SheetView {
     /// Its item.
     pub id: ItemId,
@@ -171,10 +168,7 @@ impl<T: Tables> Headquarters<'_, T> {
             last_signed_by: last_signed.map(|reading| reading.by),
             corrects: last_signed.and_then(|reading| superseded_hash(reading.note.as_deref()?)),
             read_by_others: sheet.readings.len().saturating_sub(usize::from(has_read)),
-            differs_in: differences
-                .iter()
-                .map(|figure| figure.name.clone())
-                .collect(),
+            differs_in: differences.iter().map(|it| it.name.clone()).collect(),
             differences,
             voucher: sheet.voucher.clone(),
             sheets,
@@ -262,10 +256,8 @@ fn visible_cells(item: &Item, person: PersonNumber) -> Option<TypedCells> {
     });
     let by = typed.as_ref().map_or(person, |typed| typed.by);
     let read_figures = || own.map(|own| own.figures.clone());
-    let mut cells = typed
-        .map(|typed| typed.cells)
-        .or_else(read_figures)
-        .unwrap_or_default();
+    let cells = typed.map(|typed| typed.cells).or_else(read_figures);
+    let mut cells = cells.unwrap_or_default();
     for (name, answer) in &item.answers {
         let cell = cells.entry(name.clone()).or_default();
         if cell.is_empty() || cell == ILLEGIBLE {

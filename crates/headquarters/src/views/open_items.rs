@@ -99,12 +99,8 @@ impl<T: Tables> Headquarters<'_, T> {
         let name = roster
             .zip(item.unit_id())
             .and_then(|(roster, unit)| Some(roster.unit(&unit)?.name.clone()));
-        let mut notes = item
-            .remarks
-            .iter()
-            .rev()
-            .filter(|remark| !remark.is_question);
-        let handed_over = notes.next().filter(|_| item.for_supervisor);
+        let last_remark = item.remarks.iter().rfind(|remark| !remark.is_question);
+        let handed_over = last_remark.filter(|_| item.for_supervisor);
         let (kind, from) = match &item.matter {
             ItemContent::Call { caller, .. } => (ItemKind::Call, caller.clone()),
             ItemContent::Listen { station, .. } => (ItemKind::Listen, station.clone()),
@@ -128,9 +124,7 @@ impl<T: Tables> Headquarters<'_, T> {
             holder: item.holder.map(|holder| holder.person),
             given_to: item.reserved_for(self.rows.now),
             read_by: item.readings.iter().map(|reading| reading.by).collect(),
-            handed_over: handed_over
-                .map(|remark| self.remark_view(remark))
-                .transpose()?,
+            handed_over: handed_over.map(|it| self.remark_view(it)).transpose()?,
             unit: item.unit,
         })
     }

@@ -31,12 +31,8 @@ impl<T: Tables> Headquarters<'_, T> {
         let stored: Vec<_> = stored.collect();
         let hashes: BTreeSet<&String> = stored.iter().map(|image| &image.hash).collect();
         let mut photographs = Vec::new();
-        for item in self
-            .rows
-            .all(ENDED_ITEMS)?
-            .into_iter()
-            .chain(self.rows.all(OPEN_ITEMS)?)
-        {
+        let ended_items = self.rows.all(ENDED_ITEMS)?;
+        for item in ended_items.into_iter().chain(self.rows.all(OPEN_ITEMS)?) {
             let ItemContent::Photo { images, .. } = &item.matter else {
                 continue;
             };
@@ -52,10 +48,7 @@ impl<T: Tables> Headquarters<'_, T> {
         }
         let item_hashes: BTreeSet<String> = photographs.iter().map(|it| it.hash.clone()).collect();
         for image in stored.iter().filter(|it| !item_hashes.contains(&it.hash)) {
-            let unit = image
-                .from
-                .as_deref()
-                .and_then(|it| it.strip_prefix("unit "));
+            let unit = image.from.as_ref().and_then(|it| it.strip_prefix("unit "));
             photographs.push(Photograph {
                 hash: image.hash.clone(),
                 unit: unit.filter(|it| !it.is_empty()).map(str::to_owned),
