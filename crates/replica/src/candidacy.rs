@@ -12,8 +12,8 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
 use crate::config::ReplicaConfig;
-use crate::machine::Raft;
 use crate::seams::State;
+use crate::state_machine::Raft;
 use crate::types::Vote;
 
 /// A term that ends sooner than this many times `election_max` after the last vote in it has failed.

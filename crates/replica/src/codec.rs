@@ -55,7 +55,7 @@ pub fn encode_raising(command: Command, level: RuleLevel) -> Result<Bytes, Codec
 }
 
 /// Encodes a command for headquarters.
-pub fn encode_work(at: UnixMillis, work: Bytes) -> Result<Bytes, CodecError> {
+pub fn encode_headquarters(at: UnixMillis, work: Bytes) -> Result<Bytes, CodecError> {
     encode_with(Command::note(at, Vec::new()), work, None)
 }
 
@@ -122,7 +122,7 @@ mod tests {
 
     use ledger::{Act, Command, RuleLevel, UnixMillis};
 
-    use super::{CodecError, decode, encode, encode_raising, encode_work, read};
+    use super::{CodecError, decode, encode, encode_headquarters, encode_raising, read};
 
     fn commands() -> impl Strategy<Value = Command> {
         let bytes = || proptest::collection::vec(any::<u8>(), 0..300);
@@ -180,7 +180,7 @@ mod tests {
     /// A release without headquarters sees an empty note and continues.
     #[test]
     fn work_stands_beside_an_empty_note() {
-        let bytes = encode_work(UnixMillis::new(1), Bytes::from_static(b"{}")).unwrap();
+        let bytes = encode_headquarters(UnixMillis::new(1), Bytes::from_static(b"{}")).unwrap();
         assert_eq!(bytes, Bytes::from_static(b"\x08\x01\x12\x00\x22\x02{}"));
         let logged = read(bytes).unwrap();
         assert_eq!(logged.command, Command::note(UnixMillis::new(1), *b""));

@@ -21,11 +21,11 @@ use proto::raft;
 
 use crate::config::ReplicaConfig;
 use crate::error::{Error, RefusedMessage};
-use crate::machine;
-use crate::machine::Raft;
 use crate::peer_node::PeerNode;
 use crate::seams::{Fact, Lane, Log, Peer, PeerFailure, State, Transport};
 use crate::snapshot;
+use crate::state_machine;
+use crate::state_machine::Raft;
 use crate::trace::Event;
 use crate::types::LogId;
 use crate::wire;
@@ -75,7 +75,7 @@ pub async fn fetch_missing_state<L: Log, S: State, T: Transport>(
 /// The members other than `own_id`, as saved in the log, for calls before consensus runs. `None` if
 /// the log has saved no members.
 pub fn other_members<L: Log>(log: &L, own_id: u64) -> Result<Option<Vec<(u64, PeerNode)>>, Error> {
-    let Some(members) = log.fact(Fact::Members).map_err(Error::fatal)? else {
+    let Some(members) = log.meta(Fact::Members).map_err(Error::fatal)? else {
         return Ok(None);
     };
     let members = wire::members_from_bytes(members).map_err(Error::fatal)?;
@@ -87,7 +87,9 @@ pub fn other_members<L: Log>(log: &L, own_id: u64) -> Result<Option<Vec<(u64, Pe
 /// The index of the last entry that the log or the state has; zero if there is none.
 pub fn last_stored<L: Log, S: State>(log: &L, state: &S) -> Result<u64, Error> {
     let logged = log.bounds().map_err(Error::fatal)?.last;
-    let applied = machine::position(state).map_err(Error::fatal)?.last_log_id;
+    let applied = state_machine::last_applied(state)
+        .map_err(Error::fatal)?
+        .last_log_id;
     let last = logged.map(|it| it.index).max(applied.map(|it| it.index));
     Ok(last.unwrap_or(0))
 }
@@ -102,7 +104,9 @@ pub(crate) fn missing_entry<L: Log, S: State>(log: &L, state: &S) -> Result<Opti
     let bounds = log.bounds().map_err(Error::fatal)?;
     let purged = bounds.purged.map(wire::log_id_from_bytes).transpose();
     let purged = purged.map_err(Error::fatal)?;
-    let applied = machine::position(state).map_err(Error::fatal)?.last_log_id;
+    let applied = state_machine::last_applied(state)
+        .map_err(Error::fatal)?
+        .last_log_id;
     let applied = applied.map(|applied| applied.index);
     Ok(purged.filter(|purged| applied < Some(purged.index)))
 }
@@ -178,7 +182,7 @@ async fn drop_contradicted<L: Log>(config: &ReplicaConfig, log: &L, last: LogId)
 pub(crate) async fn save_members<S: State, L: Log>(raft: Raft<S>, log: Arc<L>) {
     let mut metrics = raft.metrics();
     let mut last_log_id = None;
-    let mut saved = log.fact(Fact::Members).ok().flatten();
+    let mut saved = log.meta(Fact::Members).ok().flatten();
     loop {
         let new_members = {
             let metrics = metrics.borrow_watched();

@@ -20,11 +20,11 @@ use crate::codec::MAX_COMMAND_BYTES;
 use crate::config::{BlockingExecutor, ReplicaConfig};
 use crate::error::RefusedMessage::{self, Invalid};
 use crate::links::{self, Links};
-use crate::machine::Raft;
 use crate::membership;
 use crate::mutex::lock;
 use crate::seams::State;
 use crate::seeds::Seeds;
+use crate::state_machine::Raft;
 use crate::torn_log::TornLogRecovery;
 use crate::types::{AppendEntries, LogId, Payload, Vote};
 use crate::watermark::DurableWatermark;
@@ -232,7 +232,7 @@ impl<S: State> Inbound<S> {
         let open_stream = self.seeds.scope(open_stream);
         stream::once(open_stream).flatten().map(|answer| {
             let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
-            Ok(wire::encode_appended(&answer))
+            Ok(wire::encode_append_result(&answer))
         })
     }
 
@@ -251,7 +251,7 @@ impl<S: State> Inbound<S> {
         let offer = self.raft.handle_transfer_leader(request);
         let answer = self.seeds.scope(offer).await;
         let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
-        Ok(wire::encode_transferred(answer))
+        Ok(wire::encode_transfer_result(answer))
     }
 }
 

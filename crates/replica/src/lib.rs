@@ -7,7 +7,7 @@
 //!                 │  └── inbound.rs ◄──────── peers       (grpc.rs)       checked at the door
 //!                 │        ▲ links.rs ◄─────► peers       (grpc.rs)       a large probe each second
 //!                 ├────► network.rs ────────► Transport   (grpc.rs)       a deadline on each call
-//!                 └────► machine.rs ────────► State       (rocks.rs)      one write for a step
+//!                 └────► state_machine.rs ──► State       (rocks.rs)      one write for a step
 //! ```
 //!
 //! This crate has no election rules (the [`ledger`] judges every command), signs nothing, opens no
@@ -23,28 +23,28 @@
 extern crate self as replica;
 
 mod candidacy;
-mod change;
 mod config;
 mod error;
 mod fetch;
 mod flush_times;
-mod hand_over;
 mod inbound;
+mod leader_transfer;
+mod leader_watchdog;
 mod link_report;
 mod links;
 mod log;
-mod machine;
 mod membership;
+mod membership_change;
 mod mutex;
 mod network;
 mod peer_node;
-mod progress;
 mod propose;
 mod read_index;
-mod recent;
+mod recent_cache;
 mod recent_digests;
 mod seeds;
 mod snapshot;
+mod state_machine;
 mod status;
 #[cfg(test)]
 mod suite;
@@ -60,15 +60,15 @@ pub mod rocks;
 pub mod seams;
 pub mod trace;
 
-pub use change::FormerVoter;
 pub use config::{BlockingExecutor, Observer, ReplicaConfig};
 pub use error::{Error, RefusedMessage};
 pub use fetch::{fetch_missing_state, last_stored, other_members};
 pub use inbound::Inbound;
+pub use leader_watchdog::{Receipts, test_entry};
 pub use links::LinkMap;
 pub use membership::Members;
+pub use membership_change::FormerVoter;
 pub use peer_node::PeerNode;
-pub use progress::{Receipts, test_entry};
 pub use propose::deadline_for;
 pub use read_index::CoalescedReadIndex;
 pub use status::{ReplicaStatus, Role};
@@ -92,15 +92,15 @@ use tokio::time::timeout;
 use merkle::{Hash, TreeSize};
 
 use crate::candidacy::Candidacy;
+use crate::leader_watchdog::WatchdogState;
 use crate::links::Links;
 use crate::log::LogStore;
-use crate::machine::{Machine, Raft};
 use crate::mutex::lock;
 use crate::network::Network;
-use crate::progress::LeaderWaits;
 use crate::recent_digests::RecentDigests;
 use crate::seams::{Log, State, Transport};
 use crate::seeds::Seeds;
+use crate::state_machine::{Raft, StateMachine};
 use crate::torn_log::TornLogRecovery;
 use crate::trace::Event;
 use crate::types::TypeConfig;
@@ -122,7 +122,7 @@ struct Inner<S: State> {
     seeds: Arc<Seeds>,
     links: Arc<Links>,
     candidacy: Arc<Candidacy>,
-    waits: LeaderWaits,
+    watchdog: WatchdogState,
     config: ReplicaConfig,
     inbound: Inbound<S>,
     status: watch::Receiver<ReplicaStatus>,
@@ -166,11 +166,11 @@ impl<S: State> Replica<S> {
         let torn_log = Arc::new(TornLogRecovery::new(log.is_torn()));
         raft_config.enable_elect = !log.is_torn();
         let seeds = Arc::new(Seeds::new(config.seed));
-        let machine = Machine::new(Arc::clone(&state), Arc::clone(&watermark), &config);
+        let machine = StateMachine::new(Arc::clone(&state), Arc::clone(&watermark), &config);
         let digests = machine.digests();
         let mut store = LogStore::new(&log, &watermark, &torn_log, &config);
         let log_state = store.get_log_state().await.map_err(Error::fatal)?;
-        torn_log.flushed(log_state.last_log_id);
+        torn_log.record_flushed(log_state.last_log_id);
         let candidacy = Arc::clone(&store.candidacy);
         let flushes = Arc::clone(&store.flushes);
         let links = Arc::new(Links::new(&config, flushes, Arc::clone(&torn_log)));
@@ -204,7 +204,7 @@ impl<S: State> Replica<S> {
                 seeds,
                 links,
                 candidacy,
-                waits: LeaderWaits::default(),
+                watchdog: WatchdogState::default(),
                 config,
                 status,
                 barriers: CoalescedReadIndex::default(),
@@ -245,14 +245,18 @@ impl<S: State> Replica<S> {
     pub async fn read_barrier(&self) -> Result<(), Error> {
         // Joins the round of another caller or starts one. In a box, as `write` is: callers nest
         // this future deeply, and compilers lay out only so many futures within each other.
-        let read = Box::pin(self.inner.barriers.join(async || self.linearizable().await));
+        let read = Box::pin(
+            self.inner
+                .barriers
+                .join(async || self.ensure_linearizable().await),
+        );
         let call = timeout(self.inner.config.proposal_deadline, read).await;
         call.unwrap_or(Err(Error::Unavailable {
             what: "the state did not catch up within the deadline",
         }))
     }
 
-    async fn linearizable(&self) -> Result<(), Error> {
+    async fn ensure_linearizable(&self) -> Result<(), Error> {
         let read = self.inner.raft.ensure_linearizable(ReadPolicy::ReadIndex);
         match self.inner.seeds.scope(read).await {
             Ok(_) => Ok(()),
@@ -330,7 +334,7 @@ impl<S: State> Replica<S> {
 
     /// Watches [`flushed_tree_size`](Self::flushed_tree_size), which only grows.
     pub fn flushed_watch(&self) -> watch::Receiver<u64> {
-        self.inner.watermark.watch_released()
+        self.inner.watermark.watch_tree_size()
     }
 
     /// Passes an event from outside consensus to the observer, for the trace.
@@ -419,7 +423,7 @@ impl<S: State> Replica<S> {
 
 /// The last log entry that `state` has applied, as saved in the state; `None` before the first.
 pub fn applied_index<S: State>(state: &S) -> Result<Option<u64>, Error> {
-    let position = machine::position(state).map_err(Error::fatal)?;
+    let position = state_machine::last_applied(state).map_err(Error::fatal)?;
     Ok(position.last_log_id.map(|log_id| log_id.index))
 }
 
@@ -464,7 +468,7 @@ async fn watermark_at_start<L: Log, S: State>(
     let state = Arc::clone(state);
     let syncing = config.blocking.run(move || {
         state.sync()?;
-        machine::progress(&*state)
+        state_machine::progress(&*state)
     });
     let durable = syncing.await.map_err(Error::fatal)?;
     let bounds = log.bounds().map_err(Error::fatal)?;

@@ -10,7 +10,7 @@ pub(crate) const STALL_LIMIT: Duration = Duration::from_secs(3);
 
 /// What one node knows first-hand. A node of an earlier release counts as one with an empty report.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Report {
+pub(crate) struct LinkReport {
     /// The members to which its probes fail.
     pub(crate) unreached: BTreeSet<u64>,
     /// The members whose probes to it fail, as they have told it.
@@ -19,25 +19,25 @@ pub(crate) struct Report {
     pub(crate) unable: BTreeSet<u64>,
     pub(crate) is_torn: bool,
     /// How long its disk has lately taken for a flush.
-    pub(crate) flush: Duration,
+    pub(crate) flush_time: Duration,
     pub(crate) vote: Option<Vote>,
-    pub(crate) work: WorkReport,
+    pub(crate) work: WorkStatus,
 }
 
 /// What a node says about the work on reports.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct WorkReport {
+pub(crate) struct WorkStatus {
     /// Whether a report waits there for the leader's answer or for a checkpoint.
     pub(crate) is_waiting: bool,
     /// The leader under which it has waited too long for a checkpoint.
     pub(crate) accused: Option<u64>,
     /// Whether it could not use the lead.
-    pub(crate) is_unfit: bool,
+    pub(crate) cannot_lead: bool,
 }
 
-impl Report {
+impl LinkReport {
     /// Whether the sender votes and stores entries.
-    pub(crate) fn is_able(&self) -> bool {
-        !self.is_torn && self.flush < STALL_LIMIT
+    pub(crate) fn can_vote(&self) -> bool {
+        !self.is_torn && self.flush_time < STALL_LIMIT
     }
 }

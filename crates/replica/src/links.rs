@@ -1,4 +1,4 @@
-//! Finds broken links between the members, and carries their complaints about a leader (`progress.rs`).
+//! Finds broken links between the members, and carries their complaints about a leader (`leader_watchdog.rs`).
 //!
 //! Heartbeats are small and travel one way, so they can pass while reports do not. Every node therefore
 //! sends every other member a large probe each second and gets a large answer (`probes.rs`). Both carry
@@ -22,7 +22,7 @@ pub use self::map::LinkMap;
 pub(crate) use self::probes::{own_probe, run};
 use crate::config::ReplicaConfig;
 use crate::flush_times::FlushTimes;
-use crate::link_report::{Report, WorkReport};
+use crate::link_report::{LinkReport, WorkStatus};
 use crate::mutex::lock;
 use crate::torn_log::TornLogRecovery;
 use crate::types::Membership;
@@ -50,9 +50,9 @@ struct LinkState {
     /// How many probes in a row have failed, for each member whose last probe did.
     failures: BTreeMap<u64, u32>,
     /// The last report of each node, and when it came.
-    peer_reports: BTreeMap<u64, (Report, Instant)>,
+    peer_reports: BTreeMap<u64, (LinkReport, Instant)>,
     /// What this node has last said about its work, and when.
-    work: Option<(WorkReport, Instant)>,
+    work: Option<(WorkStatus, Instant)>,
     is_drained: bool,
 }
 
@@ -84,7 +84,7 @@ impl Links {
     }
 
     /// Records a probe from `node`.
-    pub(crate) fn record_probe(&self, node: u64, report: Report) {
+    pub(crate) fn record_probe(&self, node: u64, report: LinkReport) {
         self.update(|state| {
             state.peer_reports.insert(node, (report, Instant::now()));
         });
@@ -96,7 +96,7 @@ impl Links {
 
     /// Tells the others about this node's work. If no such call follows in time, the threads that do the work have
     /// stopped, and this node counts as unfit.
-    pub(crate) fn set_work(&self, work: WorkReport) {
+    pub(crate) fn set_work_status(&self, work: WorkStatus) {
         self.update(|state| state.work = Some((work, Instant::now())));
     }
 
@@ -105,12 +105,12 @@ impl Links {
     }
 
     /// Waits at most one period for `node` to say that it is fit. An order to resume may have just reached it.
-    pub(crate) async fn wait_until_fit(&self, node: u64) {
+    pub(crate) async fn wait_until_can_lead(&self, node: u64) {
         let mut map = self.map.subscribe();
-        drop(timeout(self.period, map.wait_for(|map| map.is_fit(node))).await);
+        drop(timeout(self.period, map.wait_for(|map| map.can_lead(node))).await);
     }
 
-    fn record_answer(&self, node: u64, report: Report) {
+    fn record_answer(&self, node: u64, report: LinkReport) {
         self.update(|state| {
             state.failures.remove(&node);
             state.peer_reports.insert(node, (report, Instant::now()));
@@ -160,26 +160,26 @@ impl Links {
         }
     }
 
-    fn own_report(&self, state: &LinkState) -> Report {
+    fn own_report(&self, state: &LinkState) -> LinkReport {
         let unreached = state.failures.iter().filter(|(_, it)| **it >= MAX_FAILURES);
         let peer_reports = state.peer_reports.iter();
-        let unable = peer_reports.clone().filter(|(_, (it, _))| !it.is_able());
+        let unable = peer_reports.clone().filter(|(_, (it, _))| !it.can_vote());
         let unreached_by = peer_reports.filter(|(_, (it, _))| it.unreached.contains(&self.ordinal));
         let mut work = match state.work {
-            Some((_, at)) if at.elapsed() > self.period.saturating_mul(2) => WorkReport {
-                is_unfit: true,
-                ..WorkReport::default()
+            Some((_, at)) if at.elapsed() > self.period.saturating_mul(2) => WorkStatus {
+                cannot_lead: true,
+                ..WorkStatus::default()
             },
             work => work.map(|(work, _)| work).unwrap_or_default(),
         };
-        work.is_unfit |= state.is_drained;
-        Report {
+        work.cannot_lead |= state.is_drained;
+        LinkReport {
             work,
             unable: unable.map(|(node, _)| *node).collect(),
             unreached: unreached.map(|(node, _)| *node).collect(),
             unreached_by: unreached_by.map(|(node, _)| *node).collect(),
             is_torn: self.torn_log.is_torn(),
-            flush: self.flushes.delay(),
+            flush_time: self.flushes.delay(),
             vote: None,
         }
     }

@@ -160,7 +160,7 @@ impl<L: Log> RaftLogReader<TypeConfig> for LogStore<L> {
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
-        let vote = self.log.fact(Fact::Vote)?.map(wire::vote_from_bytes);
+        let vote = self.log.meta(Fact::Vote)?.map(wire::vote_from_bytes);
         vote.transpose().map_err(corrupt)
     }
 }
@@ -203,7 +203,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         if let Some(committed) = committed {
             self.log
-                .note(Fact::Committed, wire::log_id_to_bytes(committed));
+                .save_lazily(Fact::Committed, wire::log_id_to_bytes(committed));
             self.observer.on_event(&Event::Committed {
                 index: committed.index,
                 term: committed.leader_id.term,
@@ -213,7 +213,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
     }
 
     async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
-        let committed = self.log.fact(Fact::Committed)?.map(wire::log_id_from_bytes);
+        let committed = self.log.meta(Fact::Committed)?.map(wire::log_id_from_bytes);
         committed.transpose().map_err(corrupt)
     }
 
@@ -251,8 +251,8 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
                     index: last.index,
                     term: last.leader_id.term,
                 });
-                watermark.flushed(last.index);
-                torn_log.flushed(Some(last));
+                watermark.record_flushed(last.index);
+                torn_log.record_flushed(Some(last));
             }
             callback.io_completed(result);
         };
@@ -263,7 +263,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
     async fn truncate_after(&mut self, last: Option<LogId>) -> io::Result<()> {
         let after = last.map(|log_id| log_id.index);
         self.log.truncate_after(after).await?;
-        self.watermark.truncated(after);
+        self.watermark.record_truncated(after);
         self.observer.on_event(&Event::Truncated { index: after });
         Ok(())
     }
@@ -273,7 +273,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
         self.log.purge_to(position(to), label).await?;
         // Everything up to here is on disk, in the log or in a snapshot, even if the snapshot ends
         // beyond the log.
-        self.torn_log.flushed(Some(to));
+        self.torn_log.record_flushed(Some(to));
         self.observer.on_event(&Event::Purged { index: to.index });
         Ok(())
     }

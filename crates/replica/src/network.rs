@@ -34,7 +34,7 @@ use openraft::raft::{
 use openraft::{ErrorSubject, ErrorVerb, StorageError};
 use tokio::time::{Instant, timeout};
 
-use self::acknowledged::Acknowledged;
+use self::acknowledged::Acknowledgements;
 use self::backoff::SnapshotBackoff;
 use self::follower::Follower;
 use self::heartbeats::Heartbeats;
@@ -44,7 +44,7 @@ use crate::mutex::lock;
 use crate::peer_node::PeerNode;
 use crate::seams::{Lane, Peer, PeerFailure, State, Transport};
 use crate::snapshot::{self, ErrorSlot};
-use crate::types::{AppendEntries, Appended, RpcError, Snapshot, TypeConfig, Vote};
+use crate::types::{AppendEntries, AppendResult, RpcError, Snapshot, TypeConfig, Vote};
 use crate::wire::{self, Unreadable};
 
 /// Deadlines and identity shared by all links.
@@ -62,7 +62,7 @@ struct LinkSettings {
 pub(crate) struct Network<T, S> {
     transport: Arc<T>,
     settings: LinkSettings,
-    acknowledged: Arc<Acknowledged>,
+    acknowledged: Arc<Acknowledgements>,
     links: Arc<Links>,
     state: PhantomData<fn() -> S>,
 }
@@ -215,7 +215,7 @@ impl<P: Peer, S: State> NetTransferLeader<TypeConfig> for PeerLink<P, S> {
         let request = wire::encode_transfer(&request);
         let answer = self.control.transfer_leader(request);
         let answer = self.with_timeout(limit, action, answer).await?;
-        wire::decode_transferred(answer).map_err(unreadable)
+        wire::decode_transfer_result(answer).map_err(unreadable)
     }
 }
 
@@ -231,7 +231,7 @@ impl<P: Peer, S: State> NetStreamAppend<TypeConfig> for PeerLink<P, S> {
         &mut self,
         input: I,
         _option: RPCOption,
-    ) -> BoxFuture<'_, Result<BoxStream<'_, Result<Appended, RpcError>>, RpcError>>
+    ) -> BoxFuture<'_, Result<BoxStream<'_, Result<AppendResult, RpcError>>, RpcError>>
     where
         I: Stream<Item = AppendEntries> + Send + Unpin + 'static,
     {

@@ -47,8 +47,11 @@ impl<S: State> Replica<S> {
 
     /// Proposes a command for headquarters, which is JSON of crate [`headquarters`].
     pub async fn propose_work(&self, at: UnixMillis, work: Bytes) -> Result<Answer, Error> {
-        match self.propose_bytes(codec::encode_work(at, work)).await? {
-            Reply::Work(answer) => Ok(answer),
+        match self
+            .propose_bytes(codec::encode_headquarters(at, work))
+            .await?
+        {
+            Reply::Headquarters(answer) => Ok(answer),
             Reply::Nothing | Reply::Outcome(_) => Err(Error::fatal(
                 "a headquarters command got the reply of another kind of entry",
             )),
@@ -61,7 +64,7 @@ impl<S: State> Replica<S> {
     ) -> Result<Outcome, Error> {
         match self.propose_bytes(bytes).await? {
             Reply::Outcome(outcome) => Ok(outcome),
-            Reply::Nothing | Reply::Work(_) => Err(Error::fatal(
+            Reply::Nothing | Reply::Headquarters(_) => Err(Error::fatal(
                 "a ledger command got the reply of another kind of entry",
             )),
         }

@@ -28,7 +28,7 @@ impl RecentDigests {
     }
 
     /// Adds the digests after these entries, which were applied in this order.
-    pub(crate) fn applied(&self, entries: Vec<(u64, Hash)>) {
+    pub(crate) fn extend(&self, entries: Vec<(u64, Hash)>) {
         let mut digests = lock(&self.digests);
         for (index, digest) in entries {
             let follows = |(last, _): &(u64, Hash)| last.checked_add(1) == Some(index);
@@ -58,7 +58,7 @@ mod tests {
     fn the_last_entries_are_remembered_and_a_snapshot_begins_anew() {
         let recent = RecentDigests::default();
         let applied = |range: std::ops::Range<u64>| {
-            recent.applied(range.map(|index| (index, digest(index))).collect());
+            recent.extend(range.map(|index| (index, digest(index))).collect());
         };
         assert_eq!(recent.after(3), None);
         applied(3..5_000);

@@ -8,7 +8,7 @@ mod cache;
 mod log;
 mod roster;
 mod state;
-mod unwritten;
+mod write_buffer;
 
 pub use log::RocksLog;
 pub use state::{FrozenTables, RocksImage, RocksIncoming, RocksState};

@@ -49,7 +49,7 @@ pub enum Fact {
 }
 
 /// Called once, when the queued records are on disk or writing them has failed.
-pub type Flushed = Box<dyn FnOnce(io::Result<()>) + Send>;
+pub type FlushCallback = Box<dyn FnOnce(io::Result<()>) + Send>;
 
 /// Stores the Raft log and the vote, which a node must never lose.
 ///
@@ -63,7 +63,7 @@ pub trait Log: Send + Sync + 'static {
 
     /// Queues records that continue the log. They are readable when this returns, and on disk when
     /// `done` is called with `Ok`. The callbacks are called in the order of the appends.
-    fn append(&self, records: Vec<Record>, done: Flushed);
+    fn append(&self, records: Vec<Record>, done: FlushCallback);
 
     /// Removes every record above `after`, or all records if it is `None`. Durable when it returns.
     /// The callbacks of removed records have been called by then.
@@ -82,16 +82,16 @@ pub trait Log: Send + Sync + 'static {
     ) -> impl Future<Output = io::Result<Vec<Record>>> + Send;
 
     /// Stores a value; on disk when it returns.
-    fn save(&self, fact: Fact, value: Bytes) -> impl Future<Output = io::Result<()>> + Send;
+    fn save(&self, key: Fact, value: Bytes) -> impl Future<Output = io::Result<()>> + Send;
 
     /// Stores a value with the next write; a crash may lose it.
-    fn note(&self, fact: Fact, value: Bytes);
+    fn save_lazily(&self, key: Fact, value: Bytes);
 
-    /// The latest value of `fact`.
-    fn fact(&self, fact: Fact) -> io::Result<Option<Bytes>>;
+    /// The latest value of `key`.
+    fn meta(&self, key: Fact) -> io::Result<Option<Bytes>>;
 
     /// Whether a power cut tore off the end of the log, so that entries or a vote that this node
-    /// has acknowledged may be missing. True at every start until [`repaired`](Log::mark_repaired) was
+    /// has acknowledged may be missing. True at every start until [`mark_repaired`](Log::mark_repaired) was
     /// called.
     fn is_torn(&self) -> bool;
 
@@ -188,7 +188,7 @@ pub enum Lane {
     /// Probes, which must not wait behind other messages, nor delay them.
     Probe,
     /// Calls between nodes outside consensus. The replica itself does not use it.
-    Aside,
+    Application,
 }
 
 /// Makes clients for the other nodes.

@@ -220,7 +220,7 @@ pub(crate) fn check_sent(
     if !vote.committed || vote.leader_id.node_id != from {
         return Err(Invalid("a snapshot from a node that does not lead"));
     }
-    let (last, meta) = position(header)?;
+    let (last, meta) = decode_position(header)?;
     if last.leader_id > vote.leader_id {
         return Err(Invalid("a snapshot ahead of its own leader"));
     }
@@ -238,7 +238,7 @@ pub(crate) fn check_fetched(
     header: SnapshotHeader,
     needed: LogId,
 ) -> Result<(LogId, SnapshotMeta), RefusedMessage> {
-    let (last, meta) = position(header)?;
+    let (last, meta) = decode_position(header)?;
     if last.index < needed.index {
         return Err(Invalid("a snapshot that ends before it is needed"));
     }
@@ -252,7 +252,7 @@ pub(crate) fn check_fetched(
 const CONTRADICTION: &str = "a snapshot that contradicts committed entries";
 
 /// The last entry that a snapshot covers, and the membership there.
-fn position(header: SnapshotHeader) -> Result<(LogId, SnapshotMeta), RefusedMessage> {
+fn decode_position(header: SnapshotHeader) -> Result<(LogId, SnapshotMeta), RefusedMessage> {
     let last = header.last_log_id.ok_or(Invalid("a snapshot of nothing"))?;
     let last = wire::decode_log_id(last)?;
     let membership = wire::decode_stored_members(header.last_membership)?;

@@ -11,9 +11,9 @@ use tokio::task::JoinHandle;
 use tokio::time::timeout_at;
 
 use crate::config::{Observer, milliseconds};
-use crate::machine::Raft;
 use crate::membership::Members;
 use crate::seams::State;
+use crate::state_machine::Raft;
 use crate::trace::Event;
 use crate::types::{LogId, Metrics};
 

@@ -17,16 +17,16 @@ use store::{BootId, DataDir, Identity, Incarnation, LogDb, LogOptions};
 
 use crate::config::ReplicaConfig;
 use crate::log::LogStore;
-use crate::machine::Machine;
 use crate::rocks::{RocksLog, RocksState};
-use crate::seams::{Bounds, Fact, Flushed, Log, Position, Record, State};
+use crate::seams::{Bounds, Fact, FlushCallback, Log, Position, Record, State};
 use crate::seeds::Seeds;
+use crate::state_machine::StateMachine;
 use crate::torn_log::TornLogRecovery;
 use crate::types::TypeConfig;
 use crate::watermark::{DurableWatermark, Progress};
 
-pub(crate) mod joined;
-pub(crate) mod others;
+pub(crate) mod in_process;
+pub(crate) mod other_members;
 #[path = "../tests/sim/mod.rs"]
 pub(crate) mod sim;
 
@@ -49,7 +49,7 @@ impl<L: Log> Log for AnyStartLog<L> {
         Ok(bounds)
     }
 
-    fn append(&self, records: Vec<Record>, done: Flushed) {
+    fn append(&self, records: Vec<Record>, done: FlushCallback) {
         let bounds = self.0.bounds().unwrap();
         let first = records.first().map_or(0, |record| record.position.index);
         if bounds.last.is_none() && bounds.purged.is_none() && first > 0 {
@@ -77,16 +77,16 @@ impl<L: Log> Log for AnyStartLog<L> {
         self.0.read(range, max_bytes).await
     }
 
-    async fn save(&self, fact: Fact, value: Bytes) -> io::Result<()> {
-        self.0.save(fact, value).await
+    async fn save(&self, key: Fact, value: Bytes) -> io::Result<()> {
+        self.0.save(key, value).await
     }
 
-    fn note(&self, fact: Fact, value: Bytes) {
-        self.0.note(fact, value);
+    fn save_lazily(&self, key: Fact, value: Bytes) {
+        self.0.save_lazily(key, value);
     }
 
-    fn fact(&self, fact: Fact) -> io::Result<Option<Bytes>> {
-        self.0.fact(fact)
+    fn meta(&self, key: Fact) -> io::Result<Option<Bytes>> {
+        self.0.meta(key)
     }
 
     fn is_torn(&self) -> bool {
@@ -98,23 +98,25 @@ impl<L: Log> Log for AnyStartLog<L> {
     }
 }
 
-type Stores<L, S> = (LogStore<AnyStartLog<L>>, Machine<S>);
+type Stores<L, S> = (LogStore<AnyStartLog<L>>, StateMachine<S>);
 
 fn stores<L: Log, S: State>(log: L, state: S) -> Stores<L, S> {
     let watermark = Arc::new(DurableWatermark::new(Progress::default(), None));
     let torn_log = Arc::new(TornLogRecovery::new(false));
     let config = ReplicaConfig::new(0, 1);
-    let machine = Machine::new(Arc::new(state), Arc::clone(&watermark), &config);
+    let machine = StateMachine::new(Arc::new(state), Arc::clone(&watermark), &config);
     let log = Arc::new(AnyStartLog(log, Mutex::default()));
     (LogStore::new(&log, &watermark, &torn_log, &config), machine)
 }
 
 struct Simulated;
 
-impl StoreBuilder<TypeConfig, LogStore<AnyStartLog<SimLog>>, Machine<SimState>, ()> for Simulated {
+impl StoreBuilder<TypeConfig, LogStore<AnyStartLog<SimLog>>, StateMachine<SimState>, ()>
+    for Simulated
+{
     async fn build(
         &self,
-    ) -> Result<((), LogStore<AnyStartLog<SimLog>>, Machine<SimState>), StorageError<TypeConfig>>
+    ) -> Result<((), LogStore<AnyStartLog<SimLog>>, StateMachine<SimState>), StorageError<TypeConfig>>
     {
         let disk = SimDisk::new(1, 100..900);
         let (log, machine) = stores(disk.log(), disk.state());
@@ -124,7 +126,7 @@ impl StoreBuilder<TypeConfig, LogStore<AnyStartLog<SimLog>>, Machine<SimState>, 
 
 struct Rocks;
 
-impl StoreBuilder<TypeConfig, LogStore<AnyStartLog<RocksLog>>, Machine<RocksState>, TempDir>
+impl StoreBuilder<TypeConfig, LogStore<AnyStartLog<RocksLog>>, StateMachine<RocksState>, TempDir>
     for Rocks
 {
     async fn build(
@@ -133,7 +135,7 @@ impl StoreBuilder<TypeConfig, LogStore<AnyStartLog<RocksLog>>, Machine<RocksStat
         (
             TempDir,
             LogStore<AnyStartLog<RocksLog>>,
-            Machine<RocksState>,
+            StateMachine<RocksState>,
         ),
         StorageError<TypeConfig>,
     > {

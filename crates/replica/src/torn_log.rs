@@ -28,9 +28,9 @@ use tokio::time::timeout;
 
 use crate::candidacy::Candidacy;
 use crate::config::ReplicaConfig;
-use crate::machine::Raft;
 use crate::peer_node::PeerNode;
 use crate::seams::{Lane, Log, Peer, State, Transport};
+use crate::state_machine::Raft;
 use crate::types::{LogId, TypeConfig, Vote};
 use crate::wire;
 
@@ -58,7 +58,7 @@ impl TornLogRecovery {
     }
 
     /// Records that the log is on disk up to this entry.
-    pub(crate) fn flushed(&self, last: Option<LogId>) {
+    pub(crate) fn record_flushed(&self, last: Option<LogId>) {
         if self.is_torn() {
             self.flushed.send_modify(|it| *it = last.max(*it));
         }

@@ -37,7 +37,7 @@ pub(crate) type Snapshot<I> = openraft::Snapshot<LeaderId, Membership, I>;
 pub(crate) type Metrics = openraft::RaftMetrics<TypeConfig>;
 pub(crate) type RpcError = openraft::errors::RPCError<TypeConfig>;
 pub(crate) type AppendEntries = openraft::raft::AppendEntriesRequest<TypeConfig>;
-pub(crate) type Appended = openraft::raft::AppendResult<TypeConfig>;
+pub(crate) type AppendResult = openraft::raft::AppendResult<TypeConfig>;
 
 /// One encoded `tally.log.v1.Command`. The same buffer goes to the log, to the peers and to
 /// `apply`.
@@ -54,5 +54,5 @@ pub(crate) enum Reply {
     /// A command, with the ledger's outcome.
     Outcome(Outcome),
     /// A command for headquarters, with its answer.
-    Work(Answer),
+    Headquarters(Answer),
 }

@@ -7,7 +7,7 @@
 use merkle::Hash;
 use note::{Checkpoint, SignatureLine, VerifierKey};
 
-use crate::recent::RecentCache;
+use crate::recent_cache::RecentCache;
 
 /// Lines in each of the two generations. A note is applied within seconds of its arrival; 2 × 4,096
 /// lines are more than a burst of them, and take a megabyte.
@@ -25,12 +25,17 @@ impl Default for VerifiedLines {
 
 impl VerifiedLines {
     /// Whether `line` is `key`'s signature of `text`, from memory or by verifying it.
-    pub fn signs(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
+    pub fn verifies(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
         self.is_cached_or(key, text, line, || key.verifies(text, line))
     }
 
-    /// Like [`Self::signs`], for a line that will not be checked again. It is not remembered.
-    pub(crate) fn signs_once(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
+    /// Like [`Self::verifies`], for a line that will not be checked again. It is not remembered.
+    pub(crate) fn verifies_without_caching(
+        &self,
+        key: &VerifierKey,
+        text: &str,
+        line: &SignatureLine,
+    ) -> bool {
         self.is_cached(key, text, line) || key.verifies(text, line)
     }
 
@@ -104,11 +109,11 @@ mod tests {
         let line = key.sign("a text\n");
         let verified = VerifiedLines::default();
         for _ in 0..2 {
-            assert!(verified.signs(key.verifier(), "a text\n", &line));
-            assert!(!verified.signs(key.verifier(), "another text\n", &line));
+            assert!(verified.verifies(key.verifier(), "a text\n", &line));
+            assert!(!verified.verifies(key.verifier(), "another text\n", &line));
         }
         assert!(verified.is_cached(key.verifier(), "a text\n", &line));
         assert!(!verified.is_cached(key.verifier(), "another text\n", &line));
-        assert!(!verified.signs_once(key.verifier(), "another text\n", &line));
+        assert!(!verified.verifies_without_caching(key.verifier(), "another text\n", &line));
     }
 }

@@ -37,7 +37,7 @@ struct Pending {
 pub(crate) struct DurableWatermark {
     pending: Mutex<Pending>,
     applied: watch::Sender<Progress>,
-    released: watch::Sender<u64>,
+    durable_size: watch::Sender<u64>,
     /// The log index up to which everything is on disk, in the log or in the state.
     durable: watch::Sender<Option<u64>>,
 }
@@ -53,7 +53,7 @@ impl DurableWatermark {
                 sizes: VecDeque::new(),
             }),
             applied: watch::Sender::new(durable),
-            released: watch::Sender::new(durable.tree_size),
+            durable_size: watch::Sender::new(durable.tree_size),
             durable: watch::Sender::new(flushed),
         }
     }
@@ -62,12 +62,12 @@ impl DurableWatermark {
         self.applied.subscribe()
     }
 
-    pub(crate) fn watch_released(&self) -> watch::Receiver<u64> {
-        self.released.subscribe()
+    pub(crate) fn watch_tree_size(&self) -> watch::Receiver<u64> {
+        self.durable_size.subscribe()
     }
 
     pub(crate) fn tree_size(&self) -> u64 {
-        *self.released.borrow()
+        *self.durable_size.borrow()
     }
 
     /// Returns once every entry up to `index` is on this node's disk, in the log or in the state.
@@ -86,7 +86,7 @@ impl DurableWatermark {
 
     /// Records that a batch was applied. `sizes` has the log index and tree size after each of its
     /// entries.
-    pub(crate) fn applied(&self, sizes: &[(u64, u64)]) {
+    pub(crate) fn record_applied(&self, sizes: &[(u64, u64)]) {
         let Some(&(log_index, tree_size)) = sizes.last() else {
             return;
         };
@@ -98,7 +98,7 @@ impl DurableWatermark {
                 last_size = size;
             }
         }
-        self.release(&mut pending);
+        self.advance_durable_size(&mut pending);
         drop(pending);
         self.applied.send_replace(Progress {
             log_index: Some(log_index),
@@ -107,28 +107,28 @@ impl DurableWatermark {
     }
 
     /// Records that the log is on disk up to `index`, without a gap.
-    pub(crate) fn flushed(&self, index: u64) {
+    pub(crate) fn record_flushed(&self, index: u64) {
         let mut pending = self.lock();
         pending.flushed = pending.flushed.max(Some(index));
         self.notify_durable(&pending);
-        self.release(&mut pending);
+        self.advance_durable_size(&mut pending);
     }
 
     /// Records that the log now ends at `last`. Call this before anything new is appended after it.
-    pub(crate) fn truncated(&self, last: Option<u64>) {
+    pub(crate) fn record_truncated(&self, last: Option<u64>) {
         let mut pending = self.lock();
         pending.flushed = pending.flushed.min(last);
         self.notify_durable(&pending);
     }
 
     /// Records that a snapshot has replaced the state, and that its files are synced.
-    pub(crate) fn installed(&self, progress: Progress) {
+    pub(crate) fn record_installed(&self, progress: Progress) {
         let mut pending = self.lock();
         pending.sizes.clear();
         pending.flushed = pending.flushed.max(progress.log_index);
         self.notify_durable(&pending);
         drop(pending);
-        self.raise(progress.tree_size);
+        self.raise_durable_size(progress.tree_size);
         self.applied.send_replace(progress);
     }
 
@@ -140,21 +140,21 @@ impl DurableWatermark {
         });
     }
 
-    fn release(&self, pending: &mut Pending) {
+    fn advance_durable_size(&self, pending: &mut Pending) {
         let is_flushed = |(index, _): &mut (u64, u64)| Some(*index) <= pending.flushed;
         let mut size = None;
         while let Some((_, tree_size)) = pending.sizes.pop_front_if(is_flushed) {
             size = Some(tree_size);
         }
         if let Some(size) = size {
-            self.raise(size);
+            self.raise_durable_size(size);
         }
     }
 
-    fn raise(&self, size: u64) {
-        self.released.send_if_modified(|released| {
-            let is_higher = size > *released;
-            *released = (*released).max(size);
+    fn raise_durable_size(&self, size: u64) {
+        self.durable_size.send_if_modified(|durable_size| {
+            let is_higher = size > *durable_size;
+            *durable_size = (*durable_size).max(size);
             is_higher
         });
     }
@@ -179,20 +179,20 @@ mod tests {
     #[test]
     fn an_applied_leaf_waits_for_its_own_flush() {
         let watermark = fresh();
-        watermark.applied(&[(1, 0), (2, 1), (3, 2)]);
+        watermark.record_applied(&[(1, 0), (2, 1), (3, 2)]);
         assert_eq!(watermark.tree_size(), 0);
-        watermark.flushed(2);
+        watermark.record_flushed(2);
         assert_eq!(watermark.tree_size(), 1);
-        watermark.flushed(3);
+        watermark.record_flushed(3);
         assert_eq!(watermark.tree_size(), 2);
     }
 
     #[test]
     fn a_flushed_leaf_waits_for_its_apply() {
         let watermark = fresh();
-        watermark.flushed(9);
+        watermark.record_flushed(9);
         assert_eq!(watermark.tree_size(), 0);
-        watermark.applied(&[(8, 4), (9, 4)]);
+        watermark.record_applied(&[(8, 4), (9, 4)]);
         assert_eq!(watermark.tree_size(), 4);
     }
 
@@ -201,25 +201,25 @@ mod tests {
     #[test]
     fn a_cut_log_does_not_vouch_for_what_replaces_it() {
         let watermark = fresh();
-        watermark.flushed(5);
-        watermark.truncated(Some(2));
-        watermark.applied(&[(3, 1), (4, 2)]);
+        watermark.record_flushed(5);
+        watermark.record_truncated(Some(2));
+        watermark.record_applied(&[(3, 1), (4, 2)]);
         assert_eq!(watermark.tree_size(), 0);
-        watermark.flushed(4);
+        watermark.record_flushed(4);
         assert_eq!(watermark.tree_size(), 2);
     }
 
     #[test]
     fn a_snapshot_releases_its_size_at_once() {
         let watermark = fresh();
-        watermark.installed(Progress {
+        watermark.record_installed(Progress {
             log_index: Some(40),
             tree_size: 17,
         });
         assert_eq!(watermark.tree_size(), 17);
-        watermark.applied(&[(41, 18)]);
+        watermark.record_applied(&[(41, 18)]);
         assert_eq!(watermark.tree_size(), 17);
-        watermark.flushed(41);
+        watermark.record_flushed(41);
         assert_eq!(watermark.tree_size(), 18);
     }
 
@@ -240,11 +240,11 @@ mod tests {
                 .is_some()
         };
         assert!(durable(2) && !durable(3), "a state without a log");
-        watermark.flushed(5);
+        watermark.record_flushed(5);
         assert!(durable(5) && !durable(6));
-        watermark.truncated(Some(2));
+        watermark.record_truncated(Some(2));
         assert!(durable(2) && !durable(4));
-        watermark.installed(Progress {
+        watermark.record_installed(Progress {
             log_index: Some(40),
             tree_size: 17,
         });
@@ -254,9 +254,9 @@ mod tests {
     #[test]
     fn a_released_size_is_never_taken_back() {
         let watermark = fresh();
-        watermark.flushed(3);
-        watermark.applied(&[(3, 3)]);
-        watermark.truncated(None);
+        watermark.record_flushed(3);
+        watermark.record_applied(&[(3, 3)]);
+        watermark.record_truncated(None);
         assert_eq!(watermark.tree_size(), 3);
     }
 }

@@ -17,11 +17,11 @@ use proto::raft;
 
 use crate::config::milliseconds;
 use crate::error::RefusedMessage;
-use crate::link_report::{Report, WorkReport};
+use crate::link_report::{LinkReport, WorkStatus};
 use crate::membership::MAX_NODES;
 use crate::peer_node::PeerNode;
 use crate::types::{
-    AppendEntries, Appended, CommandBytes, Entry, LeaderId, LogId, Membership, Payload,
+    AppendEntries, AppendResult, CommandBytes, Entry, LeaderId, LogId, Membership, Payload,
     SnapshotMeta, StoredMembership, TypeConfig, Vote,
 };
 
@@ -251,7 +251,7 @@ pub(crate) fn decode_append(request: raft::AppendRequest) -> Decoded<AppendEntri
     })
 }
 
-pub(crate) fn encode_appended(result: &Appended) -> raft::AppendResponse {
+pub(crate) fn encode_append_result(result: &AppendResult) -> raft::AppendResponse {
     use raft::append_response::Result as Wire;
     let result = match *result {
         Ok(log_id) => Wire::Success(raft::LogIdOption {
@@ -267,7 +267,7 @@ pub(crate) fn encode_appended(result: &Appended) -> raft::AppendResponse {
     }
 }
 
-pub(crate) fn decode_appended(response: raft::AppendResponse) -> Decoded<Appended> {
+pub(crate) fn decode_append_result(response: raft::AppendResponse) -> Decoded<AppendResult> {
     use raft::append_response::Result as Wire;
     Ok(match response.result.ok_or(Unreadable("no result"))? {
         Wire::Success(success) => Ok(decode_optional_id(success.log_id)?),
@@ -352,7 +352,7 @@ pub(crate) fn decode_transfer(
     ))
 }
 
-pub(crate) fn encode_transferred(
+pub(crate) fn encode_transfer_result(
     result: Result<(), TransferLeaderError<TypeConfig>>,
 ) -> raft::TransferLeaderResponse {
     use raft::transfer_leader_response::Rejection;
@@ -373,7 +373,7 @@ pub(crate) fn encode_transferred(
     raft::TransferLeaderResponse { rejection }
 }
 
-pub(crate) fn decode_transferred(
+pub(crate) fn decode_transfer_result(
     response: raft::TransferLeaderResponse,
 ) -> Decoded<Result<(), TransferLeaderError<TypeConfig>>> {
     use raft::transfer_leader_response::Rejection;
@@ -390,33 +390,33 @@ pub(crate) fn decode_transferred(
     })
 }
 
-pub(crate) fn encode_report(report: &Report, padding: Bytes) -> raft::LinkReport {
+pub(crate) fn encode_report(report: &LinkReport, padding: Bytes) -> raft::LinkReport {
     raft::LinkReport {
         unreached: report.unreached.iter().copied().collect(),
         unreached_by: report.unreached_by.iter().copied().collect(),
         unable: report.unable.iter().copied().collect(),
         torn_log: report.is_torn,
-        flush_ms: milliseconds(report.flush),
+        flush_ms: milliseconds(report.flush_time),
         vote: report.vote.as_ref().map(encode_vote),
         waiting: report.work.is_waiting,
         accused: report.work.accused.unwrap_or_default(),
-        unfit: report.work.is_unfit,
+        unfit: report.work.cannot_lead,
         padding,
     }
 }
 
-pub(crate) fn decode_report(report: raft::LinkReport) -> Report {
-    Report {
+pub(crate) fn decode_report(report: raft::LinkReport) -> LinkReport {
+    LinkReport {
         unreached: report.unreached.into_iter().take(MAX_NODES).collect(),
         unreached_by: report.unreached_by.into_iter().take(MAX_NODES).collect(),
         unable: report.unable.into_iter().take(MAX_NODES).collect(),
         is_torn: report.torn_log,
-        flush: Duration::from_millis(report.flush_ms),
+        flush_time: Duration::from_millis(report.flush_ms),
         vote: decode_vote(report.vote).ok(),
-        work: WorkReport {
+        work: WorkStatus {
             is_waiting: report.waiting,
             accused: Some(report.accused).filter(|ordinal| *ordinal != 0),
-            is_unfit: report.unfit,
+            cannot_lead: report.unfit,
         },
     }
 }
@@ -515,13 +515,13 @@ mod tests {
 
         #[test]
         fn an_answer_comes_back(log_id in proptest::option::of(log_ids()), vote in votes()) {
-            let mut answers: Vec<Appended> = vec![
+            let mut answers: Vec<AppendResult> = vec![
                 Ok(log_id),
                 Err(AppendError::HigherVote(vote)),
             ];
             answers.extend(log_id.map(|log_id| Err(conflict_at(log_id))));
             for answer in answers {
-                prop_assert_eq!(decode_appended(encode_appended(&answer)).unwrap(), answer);
+                prop_assert_eq!(decode_append_result(encode_append_result(&answer)).unwrap(), answer);
             }
         }
 
@@ -535,7 +535,7 @@ mod tests {
                 let _ = decode_append(request);
             }
             if let Ok(response) = raft::AppendResponse::decode(bytes) {
-                let _ = decode_appended(response);
+                let _ = decode_append_result(response);
             }
         }
     }

@@ -11,8 +11,8 @@ use rustix::io::Errno;
 
 use crate::error::Error;
 use crate::files::{self, DurableFile};
-use crate::identity::{Identity, owner, parse_with_level, to_text_with_level};
-use crate::options::Memory;
+use crate::identity::{Identity, describe_owner, parse_with_level, to_text_with_level};
+use crate::options::BlockCache;
 
 /// The data directory of one node, locked against every other process as long as this value lives.
 ///
@@ -20,14 +20,14 @@ use crate::options::Memory;
 #[derive(Debug)]
 pub struct DataDir {
     root: PathBuf,
-    memory: Memory,
+    cache: BlockCache,
     /// Kept open for its lock.
     _lock: File,
 }
 
 /// Space on the directory's file system, for an unprivileged process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Space {
+pub struct DiskSpace {
     /// Bytes that are free.
     pub free_bytes: u64,
 }
@@ -68,7 +68,7 @@ impl DataDir {
             .map_err(|error| Error::file("write", &path, error))?;
         Ok(Self {
             root: root.to_owned(),
-            memory: Memory::new(),
+            cache: BlockCache::new(),
             _lock: lock,
         })
     }
@@ -137,7 +137,7 @@ impl DataDir {
             return Err(Error::ForeignDirectory {
                 path: self.root.clone(),
                 found: found.owner(),
-                expected: owner(ordinal, origin, genesis),
+                expected: describe_owner(ordinal, origin, genesis),
             });
         }
         Ok(identity)
@@ -174,16 +174,16 @@ impl DataDir {
     }
 
     /// How much space is left on the file system.
-    pub fn space(&self) -> Result<Space, Error> {
+    pub fn space(&self) -> Result<DiskSpace, Error> {
         let stats = statvfs(&self.root)
             .map_err(|error| Error::file("read the free space of", &self.root, error.into()))?;
-        Ok(Space {
+        Ok(DiskSpace {
             free_bytes: stats.f_bavail.saturating_mul(stats.f_frsize),
         })
     }
 
-    pub(crate) fn memory(&self) -> &Memory {
-        &self.memory
+    pub(crate) fn cache(&self) -> &BlockCache {
+        &self.cache
     }
 
     pub(crate) fn mark_file(&self) -> DurableFile {

@@ -41,7 +41,7 @@ pub struct Identity {
 impl Identity {
     /// The owner as a text for messages.
     pub fn owner(&self) -> String {
-        owner(self.ordinal, &self.origin, &self.genesis)
+        describe_owner(self.ordinal, &self.origin, &self.genesis)
     }
 
     /// The lines of the file, unsealed.
@@ -62,7 +62,7 @@ impl Identity {
         let mut lines = text.strip_prefix(HEADER)?.lines();
         let identity = Self {
             genesis: lines.next()?.strip_prefix("genesis ")?.to_owned(),
-            ordinal: number(lines.next()?.strip_prefix("ordinal ")?)?,
+            ordinal: parse_number(lines.next()?.strip_prefix("ordinal ")?)?,
             incarnation: lines.next()?.strip_prefix("incarnation ")?.parse().ok()?,
             origin: lines.next()?.strip_prefix("origin ")?.to_owned(),
         };
@@ -88,12 +88,12 @@ pub(crate) fn parse_with_level(text: &str) -> Option<(Identity, u32)> {
     let (lines, level) = text.strip_suffix('\n')?.rsplit_once("\nrule-level ")?;
     let lines = lines.strip_prefix(HEADER_WITH_LEVEL)?;
     let identity = Identity::parse(&format!("{HEADER}{lines}\n"))?;
-    let level = u32::try_from(number(level)?).ok()?;
+    let level = u32::try_from(parse_number(level)?).ok()?;
     (to_text_with_level(&identity, level).ok()? == text).then_some((identity, level))
 }
 
 /// The owner of a directory as text: `node 2 of iowa.example/log (genesis 47DEQp…)`.
-pub(crate) fn owner(ordinal: u64, origin: &str, genesis: &str) -> String {
+pub(crate) fn describe_owner(ordinal: u64, origin: &str, genesis: &str) -> String {
     let prefix: String = genesis.chars().take(12).collect();
     format!("node {ordinal} of {origin} (genesis {prefix}…)")
 }
@@ -124,7 +124,7 @@ impl FromStr for Incarnation {
 }
 
 /// A number as the files write it: digits without a leading zero.
-pub(crate) fn number(text: &str) -> Option<u64> {
+pub(crate) fn parse_number(text: &str) -> Option<u64> {
     let number: u64 = text.parse().ok()?;
     (number.to_string() == text).then_some(number)
 }

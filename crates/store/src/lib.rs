@@ -13,7 +13,7 @@
 //!   state/<n>/      RocksDB: the state machine's tables
 //!   snapshots/      checkpoints that are sent to other nodes
 //!   damaged/<n>/    unreadable states that were set aside
-//!   images/         photographs of sheets, named by their hashes          [hashed]
+//!   images/         photographs of sheets, named by their hashes          [hashed_files]
 //! ```
 //!
 //! The two databases promise different things. The **log** promises that everything it has reported as written survives
@@ -29,7 +29,7 @@
 mod directory;
 mod error;
 mod files;
-mod hashed;
+mod hashed_files;
 mod identity;
 mod log;
 mod options;
@@ -37,13 +37,14 @@ mod rewrite;
 mod state;
 mod stats;
 
-pub use directory::{DataDir, Space};
+pub use directory::{DataDir, DiskSpace};
 pub use error::Error;
 pub use files::{DurableFile, write_durably};
-pub use hashed::{ArrivedBytes, HashedFiles};
+pub use hashed_files::{ArrivedBytes, HashedFiles};
 pub use identity::{Identity, Incarnation};
 pub use log::{
-    BootId, Bounds, Done, Entry, Group, LogDb, LogObserver, LogOptions, Position, Purged, Recovery,
+    BootId, Bounds, Callback, Entry, Group, LogDb, LogObserver, LogOptions, Position, PurgePoint,
+    Recovery,
 };
 pub use state::{Change, CheckpointFile, StateDb, StateSnapshot, StateStore, Visit};
 pub use stats::DatabaseStats;

@@ -36,11 +36,11 @@ const INFO_LOG_FILES: usize = 3;
 /// The caches that the two databases of a node share.
 #[derive(Clone, derive_more::Debug)]
 #[debug("Memory({} bytes cached)", self.blocks.get_usage())]
-pub(crate) struct Memory {
+pub(crate) struct BlockCache {
     blocks: Cache,
 }
 
-impl Memory {
+impl BlockCache {
     pub(crate) fn new() -> Self {
         Self {
             blocks: Cache::new_lru_cache(BLOCK_CACHE_BYTES),
@@ -69,7 +69,7 @@ pub(crate) enum TornTailPolicy {
 /// The options of the log database: sequential keys, each written once, rarely read, and removed
 /// from the front.
 pub(crate) fn log(
-    memory: &Memory,
+    cache: &BlockCache,
     create: bool,
     tail: TornTailPolicy,
 ) -> Result<Options, rocksdb::Error> {
@@ -91,12 +91,12 @@ pub(crate) fn log(
     options.set_level_zero_slowdown_writes_trigger(64);
     options.set_level_zero_stop_writes_trigger(128);
     options.set_recycle_log_file_num(0);
-    options.set_block_based_table_factory(&memory.table());
+    options.set_block_based_table_factory(&cache.table());
     Ok(options)
 }
 
 /// The options of the state database: many small tables, point reads and short scans.
-pub(crate) fn state(memory: &Memory, create: bool) -> Options {
+pub(crate) fn state(cache: &BlockCache, create: bool) -> Options {
     let mut options = common(create);
     // A lost end is applied again from the log, so the state may end at the damage.
     options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
@@ -104,7 +104,7 @@ pub(crate) fn state(memory: &Memory, create: bool) -> Options {
     options.set_write_buffer_size(STATE_BUFFER_BYTES);
     options.set_max_write_buffer_number(2);
     options.set_compression_type(DBCompressionType::Lz4);
-    let mut table = memory.table();
+    let mut table = cache.table();
     // Ten bits a key cause one needless block read in a hundred lookups of missing keys. Most
     // lookups for a new report are for keys that do not exist yet.
     table.set_bloom_filter(10.0, false);

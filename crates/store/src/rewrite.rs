@@ -171,7 +171,7 @@ mod tests {
             payload: Bytes::from(if index < 4 { SECRET } else { "a report" }),
         });
         let (sender, done) = std::sync::mpsc::channel();
-        let told = |sender: &std::sync::mpsc::Sender<()>| -> crate::Done {
+        let told = |sender: &std::sync::mpsc::Sender<()>| -> crate::Callback {
             let sender = sender.clone();
             Box::new(move |result| {
                 result.unwrap();

@@ -6,9 +6,9 @@ use std::time::Duration;
 use super::{fetch_missing_state, missing_entry};
 use crate::config::{BlockingExecutor, Observer, ReplicaConfig};
 use crate::error::Error;
-use crate::machine;
 use crate::seams::{Fact, Log, Position, Record};
-use crate::suite::others::{OtherMembers, members};
+use crate::state_machine;
+use crate::suite::other_members::{OtherMembers, members};
 use crate::suite::sim::disk::{SimDisk, SimLog, SimState};
 use crate::trace::Event;
 use crate::types::{CommandBytes, Entry, LeaderId, LogId, Payload};
@@ -83,7 +83,7 @@ async fn fetched(others: &[(u64, LogId)]) -> Came {
     let told = told.0.lock().unwrap().clone();
     Came {
         from,
-        applied: machine::position(&*state).unwrap().last_log_id,
+        applied: state_machine::last_applied(&*state).unwrap().last_log_id,
         last: log.bounds().unwrap().last.map(|last| last.index),
         told,
     }

@@ -178,7 +178,7 @@ impl GrpcTransport {
 
     /// A client for calls outside consensus, on the current runtime. The caller sets the deadlines.
     pub fn peer_client(&self, ordinal: u64, node: &PeerNode) -> Result<PeerConnection, String> {
-        let channel = self.0.channel(ordinal, node, Lane::Aside)?;
+        let channel = self.0.channel(ordinal, node, Lane::Application)?;
         let client = PeerClient::with_interceptor(channel, self.0.headers(ordinal, node));
         Ok(client
             .max_decoding_message_size(MAX_MESSAGE_BYTES)
@@ -188,7 +188,7 @@ impl GrpcTransport {
     /// Opens a new connection to a node, as a restart or an election would need, and closes it again. A certificate is
     /// refused only after the handshake, so this makes a call: an empty request to cosign, which changes nothing.
     pub async fn test_connection(&self, ordinal: u64, node: &PeerNode) -> Result<(), String> {
-        let channel = self.0.endpoint(node, Lane::Aside)?.connect_lazy();
+        let channel = self.0.endpoint(node, Lane::Application)?.connect_lazy();
         let mut client = PeerClient::with_interceptor(channel, self.0.headers(ordinal, node));
         match client.cosign(raft::CosignRequest::default()).await {
             Err(status) if status.code() != Code::InvalidArgument => Err(describe(&status)),
@@ -232,7 +232,7 @@ impl Channels {
                 endpoint.connect_lazy()
             }
             // Its calls are other work of the node and must not run on consensus' thread.
-            Lane::Aside => endpoint.connect_lazy(),
+            Lane::Application => endpoint.connect_lazy(),
         };
         let cached = CachedChannel {
             address: node.peer_address.clone(),
@@ -251,7 +251,7 @@ impl Channels {
         // limit. The only large answer is a snapshot that this node has requested.
         let window = match lane {
             Lane::Bulk => STREAM_WINDOW,
-            Lane::Append | Lane::Control | Lane::Probe | Lane::Aside => SMALL_WINDOW,
+            Lane::Append | Lane::Control | Lane::Probe | Lane::Application => SMALL_WINDOW,
         };
         let endpoint = Endpoint::from_shared(format!("https://{}", node.peer_address))
             .and_then(|endpoint| endpoint.tls_config(tls))
@@ -262,7 +262,7 @@ impl Channels {
             .http2_keep_alive_interval(self.config.keep_alive_interval)
             .keep_alive_timeout(self.config.keep_alive_timeout)
             // Nodes call each other every second on these lanes, and a call is tested too.
-            .keep_alive_while_idle(!matches!(lane, Lane::Probe | Lane::Aside))
+            .keep_alive_while_idle(!matches!(lane, Lane::Probe | Lane::Application))
             .http2_adaptive_window(false)
             .initial_stream_window_size(window)
             .initial_connection_window_size(window.saturating_mul(2)))
@@ -339,7 +339,10 @@ impl GrpcPeer {
             .max_encoding_message_size(MAX_MESSAGE_BYTES))
     }
 
-    fn checked<T>(&self, answer: Result<tonic::Response<T>, Status>) -> Result<T, PeerFailure> {
+    fn check_answer<T>(
+        &self,
+        answer: Result<tonic::Response<T>, Status>,
+    ) -> Result<T, PeerFailure> {
         self.channels
             .check_answer(self.ordinal, &self.node, answer)
             .map_err(|status| peer_failure(&status))
@@ -384,9 +387,9 @@ fn peer_failure(status: &Status) -> PeerFailure {
 
 /// A stream of outgoing messages. As a separate type it shows the compiler that it borrows nothing,
 /// which the compiler cannot see for a boxed stream inside an async function.
-struct Outgoing<T>(BoxStream<'static, T>);
+struct OutgoingStream<T>(BoxStream<'static, T>);
 
-impl<T> Stream for Outgoing<T> {
+impl<T> Stream for OutgoingStream<T> {
     type Item = T;
 
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<T>> {
@@ -399,28 +402,28 @@ impl Peer for GrpcPeer {
         &self,
         requests: BoxStream<'static, raft::AppendRequest>,
     ) -> Result<AppendResponses, PeerFailure> {
-        let request = self.headers.request(Outgoing(requests));
-        let answers = self.checked(self.client()?.append(request).await)?;
+        let request = self.headers.request(OutgoingStream(requests));
+        let answers = self.check_answer(self.client()?.append(request).await)?;
         Ok(answers.map_err(|status| peer_failure(&status)).boxed())
     }
 
     async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, PeerFailure> {
-        self.checked(self.client()?.vote(self.headers.request(request)).await)
+        self.check_answer(self.client()?.vote(self.headers.request(request)).await)
     }
 
     async fn pre_vote(
         &self,
         request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, PeerFailure> {
-        self.checked(self.client()?.pre_vote(self.headers.request(request)).await)
+        self.check_answer(self.client()?.pre_vote(self.headers.request(request)).await)
     }
 
     async fn snapshot(
         &self,
         frames: BoxStream<'static, raft::SnapshotFrame>,
     ) -> Result<raft::SnapshotResponse, PeerFailure> {
-        let request = self.headers.request(Outgoing(frames));
-        self.checked(self.client()?.snapshot(request).await)
+        let request = self.headers.request(OutgoingStream(frames));
+        self.check_answer(self.client()?.snapshot(request).await)
     }
 
     async fn transfer_leader(
@@ -428,7 +431,7 @@ impl Peer for GrpcPeer {
         request: raft::TransferLeaderRequest,
     ) -> Result<raft::TransferLeaderResponse, PeerFailure> {
         let request = self.headers.request(request);
-        self.checked(self.client()?.transfer_leader(request).await)
+        self.check_answer(self.client()?.transfer_leader(request).await)
     }
 
     async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
@@ -436,7 +439,7 @@ impl Peer for GrpcPeer {
         let mut client = LinksClient::new(channel.map_err(PeerFailure::Unreachable)?);
         match client.probe(self.headers.request(report)).await {
             Err(status) if status.code() == Code::Unimplemented => Ok(raft::LinkReport::default()),
-            answer => self.checked(answer),
+            answer => self.check_answer(answer),
         }
     }
 
@@ -445,7 +448,7 @@ impl Peer for GrpcPeer {
         request: raft::FetchSnapshotRequest,
     ) -> Result<SnapshotFrames, PeerFailure> {
         let request = self.headers.request(request);
-        let frames = self.checked(self.client()?.fetch_snapshot(request).await)?;
+        let frames = self.check_answer(self.client()?.fetch_snapshot(request).await)?;
         Ok(frames.map_err(|status| peer_failure(&status)).boxed())
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use crate::link_report::{Report, WorkReport};
+use crate::link_report::{LinkReport, WorkStatus};
 use crate::types::Vote;
 
 /// The links between all members, as far as one node knows them. Nodes are named by their ordinals.
@@ -12,7 +12,7 @@ pub struct LinkMap {
     /// One set of voters, or two while the membership changes.
     voter_sets: Vec<BTreeSet<u64>>,
     /// The recent reports, with this node's own.
-    reports: BTreeMap<u64, Report>,
+    reports: BTreeMap<u64, LinkReport>,
     /// The largest set of able voters in which each has whole links to a majority. The one with the
     /// longest log can win an election and then record, without the other nodes.
     viable_voters: BTreeSet<u64>,
@@ -21,7 +21,7 @@ pub struct LinkMap {
 }
 
 impl LinkMap {
-    pub(super) fn new(voter_sets: Vec<BTreeSet<u64>>, reports: BTreeMap<u64, Report>) -> Self {
+    pub(super) fn new(voter_sets: Vec<BTreeSet<u64>>, reports: BTreeMap<u64, LinkReport>) -> Self {
         let mut map = Self {
             voter_sets,
             reports,
@@ -32,14 +32,14 @@ impl LinkMap {
             // A voter without a link to the leader cannot help it, and may not know who leads.
             let accuses = |voter| map.work(voter).accused == Some(*node);
             let opponents = map.viable_among(|it| accuses(it) || !map.is_whole(it, *node));
-            opponents.iter().any(|it| accuses(*it)) && opponents.iter().any(|it| map.is_fit(*it))
+            opponents.iter().any(|it| accuses(*it)) && opponents.iter().any(|it| map.can_lead(*it))
         });
         Self { deposed, ..map }
     }
 
     fn viable_among(&self, is_counted: impl Fn(u64) -> bool) -> BTreeSet<u64> {
         let counted = self.voters().filter(|it| is_counted(*it));
-        let mut viable_voters: BTreeSet<u64> = counted.filter(|it| self.is_able(*it)).collect();
+        let mut viable_voters: BTreeSet<u64> = counted.filter(|it| self.can_vote(*it)).collect();
         while let Some(weak_node) = viable_voters.iter().copied().find(|node| {
             !self.is_majority(|voter| viable_voters.contains(&voter) && self.is_whole(*node, voter))
         }) {
@@ -78,14 +78,14 @@ impl LinkMap {
 
     /// Whether `node` could not record as the leader, while another node could.
     pub fn is_ignored(&self, node: u64) -> bool {
-        let helps = |voter| self.is_able(voter) && self.is_whole(node, voter);
+        let helps = |voter| self.can_vote(voter) && self.is_whole(node, voter);
         let is_cut_off = !self.viable_voters.contains(&node) && !self.is_majority(helps);
         self.deposed == Some(node) || (is_cut_off && !self.viable_voters.is_empty())
     }
 
     /// Whether `node` could use the lead, as far as it has said.
-    pub(crate) fn is_fit(&self, node: u64) -> bool {
-        !self.work(node).is_unfit
+    pub(crate) fn can_lead(&self, node: u64) -> bool {
+        !self.work(node).cannot_lead
     }
 
     /// Whether a report waits at any node.
@@ -93,20 +93,20 @@ impl LinkMap {
         self.reports.values().any(|it| it.work.is_waiting)
     }
 
-    fn work(&self, node: u64) -> WorkReport {
+    fn work(&self, node: u64) -> WorkStatus {
         self.report(node).map(|it| it.work).unwrap_or_default()
     }
 
     /// How long the disk of `node` has lately taken for a flush; zero if that is unknown.
     pub(crate) fn flush_time(&self, node: u64) -> Duration {
-        self.report(node).map_or(Duration::ZERO, |it| it.flush)
+        self.report(node).map_or(Duration::ZERO, |it| it.flush_time)
     }
 
     /// Whether `node` votes and stores entries, by its own word or by that of a node that hears it.
-    pub(crate) fn is_able(&self, node: u64) -> bool {
+    pub(crate) fn can_vote(&self, node: u64) -> bool {
         let is_reported_unable = || self.reports.values().any(|it| it.unable.contains(&node));
         self.report(node)
-            .map_or_else(|| !is_reported_unable(), Report::is_able)
+            .map_or_else(|| !is_reported_unable(), LinkReport::can_vote)
     }
 
     /// Whether `node` reports that it is recovering a torn log.
@@ -119,7 +119,7 @@ impl LinkMap {
         self.reports.values().filter_map(|report| report.vote)
     }
 
-    pub(super) fn report(&self, node: u64) -> Option<&Report> {
+    pub(super) fn report(&self, node: u64) -> Option<&LinkReport> {
         self.reports.get(&node)
     }
 
@@ -140,7 +140,7 @@ mod tests {
 
     /// The map of a node that has the reports of `reporters`, if the calls `(from, to)` fail.
     fn map(voters: u64, reporters: &[u64], failing: &[(u64, u64)], torn: &[u64]) -> LinkMap {
-        let report = |node: u64| Report {
+        let report = |node: u64| LinkReport {
             unreached: failing
                 .iter()
                 .filter(|it| it.0 == node)
@@ -153,7 +153,7 @@ mod tests {
                 .collect(),
             is_torn: torn.contains(&node),
             unable: torn.iter().copied().collect(),
-            ..Report::default()
+            ..LinkReport::default()
         };
         let reports = reporters.iter().map(|node| (*node, report(*node)));
         LinkMap::new(vec![(1..=voters).collect()], reports.collect())
@@ -209,7 +209,7 @@ mod tests {
             let mut reports = map(3, &[1, 2, 3], failing, &[]).reports;
             for (node, report) in &mut reports {
                 report.work.accused = accusers.contains(node).then_some(1);
-                report.work.is_unfit = unfit.contains(node);
+                report.work.cannot_lead = unfit.contains(node);
             }
             LinkMap::new(vec![(1..=3).collect()], reports).deposed
         };

@@ -14,9 +14,9 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 use proto::raft;
 
 use super::Links;
-use crate::machine::Raft;
 use crate::peer_node::PeerNode;
 use crate::seams::{Lane, Peer, State, Transport};
+use crate::state_machine::Raft;
 use crate::wire;
 
 /// Fills a jumbo frame of 9,000 bytes, so that a probe meets every limit on the size of packets.
@@ -29,7 +29,7 @@ const MAX_PROBES: u32 = 10;
 pub(crate) fn own_probe<S: State>(links: &Links, raft: &Raft<S>) -> raft::LinkReport {
     let map = links.map();
     let mut report = map.report(links.ordinal).cloned().unwrap_or_default();
-    report.flush = links.flushes.delay();
+    report.flush_time = links.flushes.delay();
     report.vote = Some(raft.metrics().borrow_watched().vote);
     wire::encode_report(&report, Bytes::from_static(&PADDING))
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use ledger::{Command, UnixMillis};
 use tokio::time::{sleep, timeout};
 
-use crate::suite::joined::JoinedNodes;
+use crate::suite::in_process::InProcessCluster;
 use crate::suite::sim::disk::SimState;
 use crate::{Error, Replica, Role};
 
@@ -34,7 +34,7 @@ async fn recorder(nodes: &[&Node]) -> u64 {
 }
 
 /// The faults of one node that let its heartbeats through.
-const FAULTS: [fn(&JoinedNodes, u64); 2] = [
+const FAULTS: [fn(&InProcessCluster, u64); 2] = [
     |joined, node| joined.close(&[(1, node), (2, node), (3, node)]),
     |joined, node| joined.lose_large(Some(node)),
 ];
@@ -42,7 +42,7 @@ const FAULTS: [fn(&JoinedNodes, u64); 2] = [
 #[tokio::test(start_paused = true)]
 async fn half_dead_leader_is_replaced_and_stays_replaced() {
     for fault in FAULTS {
-        let joined = JoinedNodes::default();
+        let joined = InProcessCluster::default();
         let [first, second, third] = joined.start_all().await;
         fault(&joined, 1);
         let leader = recorder(&[&second, &third]).await;
@@ -62,13 +62,13 @@ async fn half_dead_leader_is_replaced_and_stays_replaced() {
 
 #[tokio::test(start_paused = true)]
 async fn half_dead_follower_does_not_unseat_the_leader() {
-    let more: [fn(&JoinedNodes, u64); 3] = [
+    let more: [fn(&InProcessCluster, u64); 3] = [
         |joined, node| joined.close(&[(node, 1), (node, 2)]),
         |joined, node| joined.close(&[(node, 1)]),
         |joined, node| joined.close(&[(1, node)]),
     ];
     for fault in FAULTS.into_iter().chain(more) {
-        let joined = JoinedNodes::default();
+        let joined = InProcessCluster::default();
         let [first, _second, _third] = joined.start_all().await;
         let term = first.status().term;
         fault(&joined, 3);
@@ -80,7 +80,7 @@ async fn half_dead_follower_does_not_unseat_the_leader() {
 
 #[tokio::test(start_paused = true)]
 async fn half_dead_node_leads_again_if_no_other_can() {
-    let joined = JoinedNodes::default();
+    let joined = InProcessCluster::default();
     let [first, second, third] = joined.start_all().await;
     // It can call the others, and has the whole log.
     joined.close(&[(2, 1), (3, 1)]);
@@ -91,7 +91,7 @@ async fn half_dead_node_leads_again_if_no_other_can() {
 
 #[tokio::test(start_paused = true)]
 async fn stalled_leader_with_one_broken_link_is_replaced() {
-    let joined = JoinedNodes::default();
+    let joined = InProcessCluster::default();
     let [first, second, third] = joined.start_all().await;
     joined.slow_disk(1, 3_600_000);
     let junk = Command::note(UnixMillis::new(1), b"no note".as_slice());
@@ -102,7 +102,7 @@ async fn stalled_leader_with_one_broken_link_is_replaced() {
 
 #[tokio::test(start_paused = true)]
 async fn hand_over_refuses_a_node_that_is_cut_off() {
-    let joined = JoinedNodes::default();
+    let joined = InProcessCluster::default();
     let [first, second, _third] = joined.start_all().await;
     joined.lose_large(Some(3));
     sleep(PROMISE).await;
@@ -115,7 +115,7 @@ async fn hand_over_refuses_a_node_that_is_cut_off() {
 #[tokio::test(start_paused = true)]
 async fn hand_over_passes_over_a_drained_node() {
     for drained in [2, 3] {
-        let nodes = JoinedNodes::default().start_all().await;
+        let nodes = InProcessCluster::default().start_all().await;
         nodes[drained - 1].stand_for_election(false);
         sleep(Duration::from_millis(200)).await;
         let ordinal = nodes[drained - 1].status().ordinal;
@@ -130,7 +130,7 @@ async fn hand_over_passes_over_a_drained_node() {
 async fn dead_leader_is_replaced_on_slow_disks() {
     let same = [150, 300, 700].map(|flush| [flush, flush]);
     for [two, three] in same.into_iter().chain([[1, 700], [700, 150]]) {
-        let joined = JoinedNodes::default();
+        let joined = InProcessCluster::default();
         let [first, second, third] = joined.start_all().await;
         joined.slow_disk(2, two);
         joined.slow_disk(3, three);
@@ -150,7 +150,7 @@ async fn dead_leader_is_replaced_on_slow_disks() {
 #[tokio::test(start_paused = true)]
 async fn hand_over_on_slow_disks_is_refused_or_ends_with_a_leader() {
     for flush in [150, 700] {
-        let joined = JoinedNodes::default();
+        let joined = InProcessCluster::default();
         let [first, second, third] = joined.start_all().await;
         (1..=3).for_each(|node| joined.slow_disk(node, flush));
         for _ in 0..2 {
@@ -168,7 +168,7 @@ async fn hand_over_on_slow_disks_is_refused_or_ends_with_a_leader() {
 
 #[tokio::test(start_paused = true)]
 async fn hand_over_from_a_stalled_disk_learns_the_new_leader() {
-    let joined = JoinedNodes::default();
+    let joined = InProcessCluster::default();
     let [first, second, third] = joined.start_all().await;
     joined.slow_disk(1, 3_600_000);
     first.transfer_leadership().await.unwrap();

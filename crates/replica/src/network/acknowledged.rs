@@ -7,7 +7,7 @@ use openraft::raft::AppendError;
 
 use super::unreachable;
 use crate::mutex::lock;
-use crate::types::{Appended, LeaderId, LogId, RpcError};
+use crate::types::{AppendResult, LeaderId, LogId, RpcError};
 
 /// How far each node has acknowledged that its log is on disk, under the current leader.
 ///
@@ -15,7 +15,7 @@ use crate::types::{Appended, LeaderId, LogId, RpcError};
 /// must not overwrite that unnoticed, so such a node counts as unreachable. The exception is a node
 /// that reports a torn log, because it does not vote until it has the entries again.
 #[derive(Debug, Default)]
-pub(super) struct Acknowledged(Mutex<BTreeMap<u64, AckedLogId>>);
+pub(super) struct Acknowledgements(Mutex<BTreeMap<u64, AckedLogId>>);
 
 #[derive(Clone, Copy, Debug)]
 struct AckedLogId {
@@ -25,13 +25,13 @@ struct AckedLogId {
     is_logged: bool,
 }
 
-impl Acknowledged {
+impl Acknowledgements {
     pub(super) fn check_regression(
         &self,
         node: u64,
         leader: LeaderId,
-        answer: Appended,
-    ) -> Result<Appended, RpcError> {
+        answer: AppendResult,
+    ) -> Result<AppendResult, RpcError> {
         match &answer {
             Ok(Some(log_id)) => self.raise(node, leader, *log_id),
             Ok(None) | Err(AppendError::HigherVote(_)) => {}
@@ -78,7 +78,7 @@ impl Acknowledged {
 
 #[cfg(test)]
 mod tests {
-    use super::Acknowledged;
+    use super::Acknowledgements;
     use crate::types::{LeaderId, LogId};
     use crate::wire::conflict_at;
 
@@ -93,7 +93,7 @@ mod tests {
 
     #[test]
     fn a_node_that_takes_an_acknowledgement_back_counts_as_unreachable() {
-        let acknowledged = Acknowledged::default();
+        let acknowledged = Acknowledgements::default();
         let conflict = |index| Err(conflict_at(at(index)));
         // Conflicts are normal while a leader finds out where a follower's log ends.
         assert!(

@@ -9,19 +9,19 @@ use openraft::raft::AppendError;
 use prost::Message;
 use tokio::time::timeout;
 
-use super::acknowledged::Acknowledged;
+use super::acknowledged::Acknowledgements;
 use super::progress::{AppendProgress, watch_progress};
 use super::{rpc_error, unreachable};
 use crate::links::Links;
 use crate::seams::Peer;
-use crate::types::{AppendEntries, Appended, RpcError};
+use crate::types::{AppendEntries, AppendResult, RpcError};
 use crate::wire;
 
 /// The longest flush that an append stream waits for.
 const SLOWEST_FLUSH: Duration = Duration::from_secs(3);
 
 /// The answers to the requests of one stream, in their order.
-pub(super) type Answers = BoxStream<'static, Result<Appended, RpcError>>;
+pub(super) type Answers = BoxStream<'static, Result<AppendResult, RpcError>>;
 
 /// The leader's record of one follower.
 #[derive(Debug)]
@@ -29,7 +29,7 @@ pub(super) struct Follower {
     pub(super) ordinal: u64,
     /// A stream with pending requests must make progress within this time, if the follower's disk is quick.
     pub(super) max_wait: Duration,
-    pub(super) acknowledged: Arc<Acknowledged>,
+    pub(super) acknowledged: Arc<Acknowledgements>,
     pub(super) links: Arc<Links>,
 }
 

@@ -12,7 +12,7 @@ use super::follower::{Answers, Follower};
 use super::rpc_error;
 use crate::mutex::lock;
 use crate::seams::{Peer, PeerFailure};
-use crate::types::{AppendEntries, Appended, RpcError};
+use crate::types::{AppendEntries, AppendResult, RpcError};
 
 /// The stream between two heartbeats.
 // INVARIANT: every request in the stream has been answered, so the next answer belongs to the next
@@ -33,7 +33,7 @@ impl Heartbeats {
         follower: &Follower,
         peer: &impl Peer,
         heartbeat: AppendEntries,
-    ) -> Result<Appended, RpcError> {
+    ) -> Result<AppendResult, RpcError> {
         let ended = || {
             let what = "the heartbeat stream has ended";
             rpc_error(PeerFailure::Broken(what.to_owned()))

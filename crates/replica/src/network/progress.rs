@@ -10,7 +10,7 @@ use tokio::time::{Instant, timeout_at};
 use super::{rpc_error, unreachable, unreadable};
 use crate::mutex::lock;
 use crate::seams::{AppendResponses, PeerFailure};
-use crate::types::{Appended, RpcError};
+use crate::types::{AppendResult, RpcError};
 use crate::wire;
 
 /// The slowest link that append streams support, in bytes a second: 1 Mbit/s. Pending requests get
@@ -21,7 +21,7 @@ const MIN_BYTES_PER_SECOND: u64 = 128 * 1024;
 pub(super) fn watch_progress(
     answers: AppendResponses,
     progress: Arc<AppendProgress>,
-) -> impl Stream<Item = Result<Appended, RpcError>> + Send {
+) -> impl Stream<Item = Result<AppendResult, RpcError>> + Send {
     stream::unfold(Some((answers, progress)), |state| async move {
         let (mut answers, progress) = state?;
         loop {
@@ -37,7 +37,7 @@ pub(super) fn watch_progress(
                 Ok(None) => return None,
                 Ok(Some(Ok(answer))) => {
                     progress.record_answer();
-                    let answer = wire::decode_appended(answer).map_err(unreadable);
+                    let answer = wire::decode_append_result(answer).map_err(unreadable);
                     let state = answer.is_ok().then_some((answers, progress));
                     return Some((answer, state));
                 }

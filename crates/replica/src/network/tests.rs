@@ -7,7 +7,7 @@ use tokio::runtime::Handle;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::Replica;
-use crate::suite::joined::JoinedNodes;
+use crate::suite::in_process::InProcessCluster;
 use crate::suite::sim::disk::SimState;
 
 /// Waits until node 1 leads, which creates the cluster, and writes so many entries that its log drops the beginning.
@@ -34,7 +34,7 @@ async fn applied(replica: &Replica<SimState>, index: u64) {
 /// because it is small, and the disk accepts it once it has room.
 #[tokio::test(start_paused = true)]
 async fn a_snapshot_that_is_refused_is_sent_again_at_growing_intervals() {
-    let joined = JoinedNodes::default();
+    let joined = InProcessCluster::default();
     let (leader, _second) = (joined.start(1).await, joined.start(2).await);
     leads_without_its_beginning(&leader).await;
     joined.refuse_snapshots(true);
@@ -67,7 +67,7 @@ async fn each_node_says_once_that_a_member_is_not_reached_and_once_that_it_is_ag
             .map(str::to_owned)
             .collect::<Vec<_>>()
     };
-    let joined = JoinedNodes::default();
+    let joined = InProcessCluster::default();
     let leader = joined.start(1).await;
     let (_second, third) = (joined.start(2).await, joined.start(3).await);
     applied(&third, 0).await;
@@ -94,7 +94,7 @@ async fn each_node_says_once_that_a_member_is_not_reached_and_once_that_it_is_ag
 
 #[tokio::test(start_paused = true)]
 async fn heartbeats_share_one_stream_and_open_another_after_a_failure() {
-    let joined = JoinedNodes::default();
+    let joined = InProcessCluster::default();
     let [leader, _second, _third] = joined.start_all().await;
     let answers_lately = || leader.status().answered_ms_ago[&3] < Some(100);
     let before = joined.append_streams();
@@ -113,7 +113,7 @@ async fn heartbeats_share_one_stream_and_open_another_after_a_failure() {
 /// With a paused clock, the runtime parks once for each moment at which a timer fires.
 #[tokio::test(start_paused = true)]
 async fn idle_nodes_wake_only_for_their_messages() {
-    let joined = JoinedNodes::default();
+    let joined = InProcessCluster::default();
     let _nodes = joined.start_all().await;
     let parks = || Handle::current().metrics().worker_park_count(0);
     let before = parks();
@@ -124,7 +124,7 @@ async fn idle_nodes_wake_only_for_their_messages() {
 
 #[tokio::test(start_paused = true)]
 async fn silent_leader_is_replaced_after_lease_and_election_timeout() {
-    let joined = JoinedNodes::default();
+    let joined = InProcessCluster::default();
     let [leader, second, _third] = joined.start_all().await;
     assert_eq!(second.status().leader, Some(1));
     leader.shutdown().await;

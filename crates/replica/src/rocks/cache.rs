@@ -22,9 +22,9 @@ const MAX_SCANNED: usize = 32;
 
 /// A number of commits. Each commit and each installed state adds one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Commits(u64);
+pub(super) struct CommitCount(u64);
 
-impl Commits {
+impl CommitCount {
     /// All commits, however many there are.
     pub(super) const ALL: Self = Self(u64::MAX);
 }
@@ -85,14 +85,14 @@ const fn is_cached(table: Table) -> bool {
 
 impl TableCache {
     /// The commits that every later read without the cache includes.
-    pub(super) fn written(&self) -> Commits {
-        Commits(self.written.load(Ordering::Acquire))
+    pub(super) fn written_commits(&self) -> CommitCount {
+        CommitCount(self.written.load(Ordering::Acquire))
     }
 
     /// The value at `key` after `as_of` commits.
     pub(super) fn read(
         &self,
-        as_of: Commits,
+        as_of: CommitCount,
         table: Table,
         key: &[u8],
     ) -> Result<Option<Value>, NotCached> {
@@ -104,7 +104,7 @@ impl TableCache {
     /// Visits the rows whose keys begin with `prefix`, ascending, after `as_of` commits, if they are few.
     pub(super) fn scan(
         &self,
-        as_of: Commits,
+        as_of: CommitCount,
         table: Table,
         prefix: &[u8],
         visit: Visit<'_>,
@@ -132,13 +132,13 @@ impl TableCache {
     /// The last commit that changed one of the tables, if none has changed after `as_of` commits.
     pub(super) fn last_change<const N: usize>(
         &self,
-        as_of: Commits,
+        as_of: CommitCount,
         tables: [Table; N],
-    ) -> Result<Commits, NotCached> {
+    ) -> Result<CommitCount, NotCached> {
         let cached = self.read_lock();
         let changed = tables.map(|table| Ok(unchanged_since(&cached, as_of, table)?.last_commit));
         let changed: Result<Vec<u64>, NotCached> = changed.into_iter().collect();
-        changed.map(|commits| Commits(commits.into_iter().max().unwrap_or_default()))
+        changed.map(|commits| CommitCount(commits.into_iter().max().unwrap_or_default()))
     }
 
     /// Commits changes. `add` makes them visible to readers that do not use the cache.
@@ -223,7 +223,7 @@ impl CachedTable {
 /// The table, if it is cached and has not changed after `as_of` commits.
 fn unchanged_since(
     tables: &Tables,
-    as_of: Commits,
+    as_of: CommitCount,
     table: Table,
 ) -> Result<&CachedTable, NotCached> {
     let cached = tables.get(&table).ok_or(NotCached)?;

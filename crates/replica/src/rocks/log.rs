@@ -9,7 +9,7 @@ use tokio::sync::oneshot;
 
 use store::{LogDb, Recovery};
 
-use crate::seams::{Bounds, Fact, Flushed, Log, Position, Record};
+use crate::seams::{Bounds, Fact, FlushCallback, Log, Position, Record};
 
 /// The log of one node, over its [`LogDb`].
 #[derive(Debug)]
@@ -24,9 +24,9 @@ impl RocksLog {
     }
 
     /// Queues an operation and waits until the writer thread reports its result.
-    async fn submit(&self, queue: impl FnOnce(&LogDb, store::Done) + Send) -> io::Result<()> {
+    async fn submit(&self, queue: impl FnOnce(&LogDb, store::Callback) + Send) -> io::Result<()> {
         let (sender, receiver) = oneshot::channel();
-        let done: store::Done = Box::new(move |result| {
+        let done: store::Callback = Box::new(move |result| {
             // If the replica is shutting down, the receiver may have been dropped.
             let _ = sender.send(result);
         });
@@ -38,8 +38,8 @@ impl RocksLog {
     }
 }
 
-const fn key(fact: Fact) -> &'static str {
-    match fact {
+const fn key_name(key: Fact) -> &'static str {
+    match key {
         Fact::Vote => "vote",
         Fact::Committed => "committed",
         Fact::Members => "members",
@@ -63,7 +63,7 @@ impl Log for RocksLog {
         })
     }
 
-    fn append(&self, records: Vec<Record>, done: Flushed) {
+    fn append(&self, records: Vec<Record>, done: FlushCallback) {
         let entries = records
             .into_iter()
             .map(|record| store::Entry {
@@ -99,17 +99,17 @@ impl Log for RocksLog {
         Ok(entries.into_iter().map(to_record).collect())
     }
 
-    async fn save(&self, fact: Fact, value: Bytes) -> io::Result<()> {
-        self.submit(|log, done| log.save_meta(key(fact), value, done))
+    async fn save(&self, key: Fact, value: Bytes) -> io::Result<()> {
+        self.submit(|log, done| log.save_meta(key_name(key), value, done))
             .await
     }
 
-    fn note(&self, fact: Fact, value: Bytes) {
-        self.database.note_meta(key(fact), value);
+    fn save_lazily(&self, key: Fact, value: Bytes) {
+        self.database.save_meta_lazily(key_name(key), value);
     }
 
-    fn fact(&self, fact: Fact) -> io::Result<Option<Bytes>> {
-        Ok(self.database.meta(key(fact))?)
+    fn meta(&self, key: Fact) -> io::Result<Option<Bytes>> {
+        Ok(self.database.meta(key_name(key))?)
     }
 
     fn is_torn(&self) -> bool {
@@ -117,6 +117,6 @@ impl Log for RocksLog {
     }
 
     async fn mark_repaired(&self) -> io::Result<()> {
-        self.submit(LogDb::caught_up).await
+        self.submit(LogDb::mark_repaired).await
     }
 }

@@ -5,22 +5,22 @@ use std::sync::{Arc, Mutex};
 
 use caucus::Roster;
 
-use super::cache::Commits;
+use super::cache::CommitCount;
 use crate::mutex::lock;
 
 /// The roster that was read last, with the last commit that changed it.
 #[derive(Debug, Default)]
-pub(super) struct RosterCache(Mutex<Option<(Commits, Arc<Roster>)>>);
+pub(super) struct RosterCache(Mutex<Option<(CommitCount, Arc<Roster>)>>);
 
 impl RosterCache {
     /// The kept roster, if this commit was the last that changed it.
-    pub(super) fn get(&self, changed: Commits) -> Option<Arc<Roster>> {
+    pub(super) fn get(&self, changed: CommitCount) -> Option<Arc<Roster>> {
         let cached = lock(&self.0);
         let (commits, roster) = cached.as_ref()?;
         (*commits == changed).then(|| Arc::clone(roster))
     }
 
-    pub(super) fn put(&self, changed: Commits, roster: Arc<Roster>) {
+    pub(super) fn put(&self, changed: CommitCount, roster: Arc<Roster>) {
         *lock(&self.0) = Some((changed, roster));
     }
 }

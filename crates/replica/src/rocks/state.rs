@@ -20,13 +20,13 @@ use merkle::Hash;
 use note::{SignatureLine, VerifierKey};
 use store::{CheckpointFile, DataDir, StateDb, StateSnapshot, StateStore};
 
-use super::cache::{Commits, NotCached, TableCache};
+use super::cache::{CommitCount, NotCached, TableCache};
 use super::roster::RosterCache;
-use super::unwritten::{Pending, Unwritten};
-use crate::machine::read_position;
+use super::write_buffer::{PendingCommits, WriteBuffer};
 use crate::mutex::lock;
-use crate::recent::RecentCache;
+use crate::recent_cache::RecentCache;
 use crate::seams::{Image, ImageFile, Incoming, State};
+use crate::state_machine::read_position;
 use crate::verified_lines::VerifiedLines;
 use crate::wire;
 
@@ -38,7 +38,7 @@ const APPLIED: &[u8] = b"applied";
 const DECODED_CAPACITY: usize = 2_048;
 
 /// With this many unwritten rows, a commit writes them itself. These are some hundred reports.
-const MAX_UNWRITTEN: usize = 8_192;
+const MAX_BUFFERED_ROWS: usize = 8_192;
 
 /// The tables that a roster is read from.
 const ROSTER_TABLES: [Table; 2] = [Table::County, Table::Unit];
@@ -47,7 +47,7 @@ const ROSTER_TABLES: [Table; 2] = [Table::County, Table::Unit];
 #[derive(Debug)]
 pub struct RocksState {
     store: Arc<StateStore>,
-    unwritten: Unwritten,
+    write_buffer: WriteBuffer,
     cache: TableCache,
     verified: VerifiedLines,
     roster: RosterCache,
@@ -79,7 +79,7 @@ impl RocksState {
         cache.load(&store.current())?;
         Ok(Self {
             store: Arc::new(store),
-            unwritten: Unwritten::default(),
+            write_buffer: WriteBuffer::default(),
             cache,
             verified: VerifiedLines::default(),
             roster: RosterCache::default(),
@@ -97,7 +97,7 @@ impl RocksState {
 
     /// Writes all commits so far to the database, in one batch. They then survive the end of the process.
     pub fn write(&self) -> Result<(), store::Error> {
-        self.unwritten.write(|rows, applied| {
+        self.write_buffer.write(|rows, applied| {
             let rows = rows.into_iter();
             let rows = rows.map(|row| (row.table.name(), &*row.key, row.value.as_deref()));
             let position = (REPLICA, APPLIED, Some(applied));
@@ -120,11 +120,11 @@ impl RocksState {
     pub fn read_at_once<R>(&self, read: impl FnOnce(&FrozenTables<'_>) -> R) -> R {
         // Read before the snapshot is taken: the snapshot includes these commits, and may include
         // more.
-        let commits = self.cache.written();
+        let commits = self.cache.written_commits();
         // The database is chosen at the same moment, so that it is the one that these commits belong to.
         let database = OnceCell::new();
         let snapshot = || database.get_or_init(|| self.store.current()).snapshot();
-        let (pending, snapshot) = self.unwritten.pending_with_snapshot(snapshot);
+        let (pending, snapshot) = self.write_buffer.pending_with_snapshot(snapshot);
         let frozen = FrozenTables {
             state: self,
             stored: StoredRows(snapshot),
@@ -174,18 +174,18 @@ fn to_fault(table: Table) -> impl FnOnce(store::Error) -> Fault {
 
 impl Tables for RocksState {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
-        let cached = self.cache.read(Commits::ALL, table, key);
+        let cached = self.cache.read(CommitCount::ALL, table, key);
         cached.or_else(|NotCached| self.read_at_once(|tables| tables.read(table, key)))
     }
 
     fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
-        let cached = self.cache.scan(Commits::ALL, table, prefix, visit);
+        let cached = self.cache.scan(CommitCount::ALL, table, prefix, visit);
         cached.or_else(|NotCached| self.read_at_once(|tables| tables.scan(table, prefix, visit)))
     }
 
     fn accepts(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
         // Applying is the last check of a note.
-        self.verified.signs_once(key, text, line)
+        self.verified.verifies_without_caching(key, text, line)
     }
 
     fn recall(&self, hash: &Hash) -> Option<Shared> {
@@ -205,8 +205,8 @@ impl Tables for RocksState {
 pub struct FrozenTables<'a> {
     state: &'a RocksState,
     stored: StoredRows<'a>,
-    pending: Pending,
-    commits: Commits,
+    pending: PendingCommits,
+    commits: CommitCount,
 }
 
 /// The rows that the database had at one moment.
@@ -265,7 +265,7 @@ impl Tables for FrozenTables<'_> {
     }
 
     fn accepts(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
-        self.state.verified.signs(key, text, line)
+        self.state.verified.verifies(key, text, line)
     }
 
     fn recall(&self, hash: &Hash) -> Option<Shared> {
@@ -298,8 +298,8 @@ impl State for RocksState {
     }
 
     fn commit(&self, changes: Changes, applied: Bytes) -> io::Result<()> {
-        let add = |changes| self.unwritten.add(changes, applied);
-        if self.cache.commit(changes, add) >= MAX_UNWRITTEN {
+        let add = |changes| self.write_buffer.add(changes, applied);
+        if self.cache.commit(changes, add) >= MAX_BUFFERED_ROWS {
             self.write()?;
         }
         Ok(())

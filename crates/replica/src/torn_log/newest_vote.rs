@@ -30,8 +30,8 @@ use tokio::time::sleep;
 use super::fetch_vote;
 use crate::config::ReplicaConfig;
 use crate::error::Error;
-use crate::machine;
 use crate::seams::{Fact, Log, State, Transport};
+use crate::state_machine;
 use crate::types::{Membership, Payload, Vote};
 use crate::wire;
 
@@ -54,7 +54,7 @@ pub(crate) async fn save_newest_vote<L: Log, S: State, T: Transport>(
     transport: &T,
 ) -> Result<(), Error> {
     let membership = last_membership(log, state).await.map_err(Error::fatal)?;
-    let own_leader = log.fact(Fact::Vote).map_err(Error::fatal)?;
+    let own_leader = log.meta(Fact::Vote).map_err(Error::fatal)?;
     let own_leader = own_leader.map(wire::vote_from_bytes).transpose();
     let own_leader = own_leader.map_err(Error::fatal)?.map(|vote| vote.leader_id);
     sleep(config.vote_deadline).await;
@@ -109,7 +109,7 @@ fn has_enough_answers(membership: &Membership, ordinal: u64, missing: &BTreeSet<
 
 /// The last membership in the state and the log. A newer one may have been torn off.
 async fn last_membership<L: Log, S: State>(log: &L, state: &S) -> io::Result<Membership> {
-    let applied = machine::position(state)?;
+    let applied = state_machine::last_applied(state)?;
     let mut membership = applied.last_membership.membership().clone();
     let mut next = applied
         .last_log_id

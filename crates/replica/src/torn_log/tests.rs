@@ -7,7 +7,7 @@ use futures::stream::{self, StreamExt};
 use proto::raft;
 
 use crate::seams::{Fact, Log as _, Position, Record};
-use crate::suite::others::{OtherMembers, members};
+use crate::suite::other_members::{OtherMembers, members};
 use crate::suite::sim::disk::{SimDisk, SimState};
 use crate::types::{AppendEntries, Entry, LeaderId, LogId, Payload, Vote};
 use crate::{Error, RefusedMessage, Replica, ReplicaConfig, wire};
@@ -73,7 +73,7 @@ async fn send(replica: &Replica<SimState>, term: u64, after: LogId, entries: Vec
     let requests = stream::iter([Ok::<_, RefusedMessage>(request)]);
     let mut answers = replica.inbound().append(1, requests);
     let answer = answers.next().await.unwrap().unwrap();
-    wire::decode_appended(answer).unwrap().is_ok()
+    wire::decode_append_result(answer).unwrap().is_ok()
 }
 
 #[tokio::test(start_paused = true)]

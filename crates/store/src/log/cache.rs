@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 use std::ops::Range;
 
-use super::{Bounds, Entry, LogDb, Position, Purged};
+use super::{Bounds, Entry, LogDb, Position, PurgePoint};
 use crate::error::Error;
 
 /// Most bytes of durable entries that stay in memory for followers and for `apply`.
@@ -13,7 +13,7 @@ const CACHE_BYTES: usize = 8 << 20;
 /// The contents of the disk when the log was opened.
 #[derive(Debug, Default)]
 pub(super) struct Contents {
-    pub(super) purged: Option<Purged>,
+    pub(super) purged: Option<PurgePoint>,
     /// The last entry; `None` if there is none after the purged part.
     pub(super) last: Option<Entry>,
 }
@@ -29,7 +29,7 @@ impl Contents {
 /// The log as its callers see it, ahead of the disk.
 #[derive(Debug)]
 pub(super) struct LogCache {
-    purged: Option<Purged>,
+    purged: Option<PurgePoint>,
     /// One past the last entry.
     end: u64,
     /// The newest entries. INVARIANT: consecutive, the last at `end - 1`, and every entry that the
@@ -173,7 +173,7 @@ impl LogCache {
 
     /// Removes everything up to `upto` and returns the removed range; `None` if all of that was
     /// removed before.
-    pub(super) fn purge(&mut self, upto: &Purged) -> Option<Range<u64>> {
+    pub(super) fn purge(&mut self, upto: &PurgePoint) -> Option<Range<u64>> {
         let first = self.first();
         let new_first = upto.position.index.saturating_add(1);
         if new_first <= first {
@@ -189,19 +189,19 @@ impl LogCache {
     }
 
     /// Records that the writer has made everything below `end` durable.
-    pub(super) fn appended(&mut self, end: u64) {
+    pub(super) fn record_appended(&mut self, end: u64) {
         self.durable_end = end;
     }
 
     /// Records that the writer has carried out the oldest truncation.
-    pub(super) fn truncated(&mut self) {
+    pub(super) fn record_truncated(&mut self) {
         if let Some(end) = self.truncations.pop_front() {
             self.durable_end = self.durable_end.min(end);
         }
     }
 
     /// Records that the writer has carried out a purge. A snapshot replaces the purged entries.
-    pub(super) fn purged(&mut self, upto: Position) {
+    pub(super) fn record_purged(&mut self, upto: Position) {
         self.durable_end = self.durable_end.max(upto.index.saturating_add(1));
     }
 
@@ -225,7 +225,7 @@ impl LogCache {
         let skipped = usize::try_from(start.saturating_sub(first_cached)).unwrap_or(usize::MAX);
         let from_start = self.cached.iter().skip(skipped);
         let in_range = from_start.take_while(|entry| entry.index < end);
-        take_within(&mut cached, in_range.cloned(), max_bytes);
+        extend_within(&mut cached, in_range.cloned(), max_bytes);
         ReadPlan {
             from_disk: if start < disk_end {
                 start..disk_end
@@ -244,7 +244,7 @@ impl LogCache {
 }
 
 /// Moves entries while their payloads fit into `budget`. The first entry always fits.
-pub(super) fn take_within(
+pub(super) fn extend_within(
     taken: &mut Vec<Entry>,
     source: impl IntoIterator<Item = Entry>,
     budget: usize,
@@ -277,8 +277,8 @@ mod tests {
         range.map(|index| entry(index, term)).collect()
     }
 
-    fn purged(index: u64, term: u64) -> Purged {
-        Purged {
+    fn purged(index: u64, term: u64) -> PurgePoint {
+        PurgePoint {
             position: Position { index, term },
             label: Bytes::new(),
         }
@@ -292,21 +292,21 @@ mod tests {
     fn a_truncation_lowers_what_counts_as_flushed_before_the_writer_has_come_to_it() {
         let mut cache = LogCache::new(Contents::default());
         cache.append(&entries(0..10, 1));
-        cache.appended(5);
+        cache.record_appended(5);
         assert_eq!(cache.flushed_end(), 5);
         cache.truncate(3);
         assert_eq!(cache.flushed_end(), 3);
         cache.append(&entries(3..6, 2));
         // The writer now finishes the ten entries that were queued before the truncation.
-        cache.appended(10);
+        cache.record_appended(10);
         assert_eq!(
             cache.flushed_end(),
             3,
             "entries about to be cut off do not count"
         );
-        cache.truncated();
+        cache.record_truncated();
         assert_eq!(cache.flushed_end(), 3);
-        cache.appended(6);
+        cache.record_appended(6);
         assert_eq!(cache.flushed_end(), 6);
     }
 
@@ -322,7 +322,7 @@ mod tests {
             "a term below the snapshot's"
         );
         assert!(cache.check(&[entry(10, 3)]).is_ok());
-        cache.purged(Position { index: 9, term: 3 });
+        cache.record_purged(Position { index: 9, term: 3 });
         assert_eq!(cache.flushed_end(), 10);
         assert_eq!(cache.purge(&purged(9, 3)), None);
     }
@@ -366,13 +366,13 @@ mod tests {
         cache.append(&[big(0), big(1), big(2), big(3)]);
         cache.evict();
         assert_eq!(cache.plan_read(0..4, usize::MAX).cached.len(), 4);
-        cache.appended(1);
+        cache.record_appended(1);
         cache.evict();
         assert_eq!(
             indexes(&cache.plan_read(0..4, usize::MAX).cached),
             [1, 2, 3]
         );
-        cache.appended(4);
+        cache.record_appended(4);
         cache.evict();
         assert_eq!(indexes(&cache.plan_read(0..4, usize::MAX).cached), [2, 3]);
     }

@@ -27,7 +27,7 @@ use super::{Entry, Position, Recovery};
 use crate::directory::{DataDir, make_directory};
 use crate::error::{self, Error, REPLACE_NODE};
 use crate::files;
-use crate::identity::{Identity, owner};
+use crate::identity::{Identity, describe_owner};
 use crate::options::TornTailPolicy;
 
 /// A log that has passed all checks.
@@ -87,7 +87,8 @@ fn check_mark_is_ours(mark: &Mark, identity: &Identity, path: &Path) -> Result<(
     let suffix = |incarnation| format!(", incarnation {incarnation}");
     Err(Error::ForeignDirectory {
         path: path.to_owned(),
-        found: owner(mark.ordinal, &identity.origin, &mark.genesis) + &suffix(mark.incarnation),
+        found: describe_owner(mark.ordinal, &identity.origin, &mark.genesis)
+            + &suffix(mark.incarnation),
         expected: identity.owner() + &suffix(identity.incarnation),
     })
 }
@@ -99,7 +100,7 @@ fn open_database(
     boot: &BootId,
 ) -> Result<(LogDatabase, Recovery), Error> {
     let path = directory.log_path();
-    let open = |create, tail| LogDatabase::open(&path, directory.memory(), create, tail);
+    let open = |create, tail| LogDatabase::open(&path, directory.cache(), create, tail);
     let open_error = |error| Error::database("open", &path, REPLACE_NODE, error);
     let damaged = |what: &str| {
         let what = format!("write-ahead log in `{}` is damaged: {what}", path.display());
@@ -116,7 +117,7 @@ fn open_database(
             )));
         }
         WalCondition::Torn => damaged("writes are missing before later ones"),
-        WalCondition::Whole => match open(false, TornTailPolicy::Strict) {
+        WalCondition::Intact => match open(false, TornTailPolicy::Strict) {
             Ok(disk) => return Ok((disk, Recovery::Clean)),
             Err(cause) if error::is_damage(&cause) => open_error(cause),
             Err(cause) => return Err(open_error(cause)),

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::{Entry, Position, Purged};
+use super::{Entry, Position, PurgePoint};
 
 const CHECKSUM_BYTES: usize = 4;
 const TERM_BYTES: usize = 8;
@@ -39,7 +39,7 @@ pub(super) fn decode(index: u64, value: &[u8]) -> Option<Entry> {
 }
 
 /// The value of the `purged` row.
-pub(super) fn encode_purged(purged: &Purged) -> Vec<u8> {
+pub(super) fn encode_purged(purged: &PurgePoint) -> Vec<u8> {
     let mut value = purged.position.index.to_be_bytes().to_vec();
     value.extend_from_slice(&purged.position.term.to_be_bytes());
     value.extend_from_slice(&purged.label);
@@ -47,14 +47,14 @@ pub(super) fn encode_purged(purged: &Purged) -> Vec<u8> {
 }
 
 /// The `purged` row read back.
-pub(super) fn decode_purged(value: &[u8]) -> Option<Purged> {
+pub(super) fn decode_purged(value: &[u8]) -> Option<PurgePoint> {
     let (index, rest) = value.split_at_checked(8)?;
     let (term, label) = rest.split_at_checked(8)?;
     let position = Position {
         index: u64::from_be_bytes(index.try_into().ok()?),
         term: u64::from_be_bytes(term.try_into().ok()?),
     };
-    Some(Purged {
+    Some(PurgePoint {
         position,
         label: Bytes::copy_from_slice(label),
     })
@@ -95,7 +95,7 @@ mod tests {
 
         #[test]
         fn a_purged_row_comes_back_as_it_was(index: u64, term: u64, label: Vec<u8>) {
-            let purged = Purged { position: Position { index, term }, label: label.into() };
+            let purged = PurgePoint { position: Position { index, term }, label: label.into() };
             prop_assert_eq!(decode_purged(&encode_purged(&purged)), Some(purged));
         }
     }

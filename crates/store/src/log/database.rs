@@ -8,10 +8,10 @@ use std::path::{Path, PathBuf};
 use bytes::Bytes;
 use rocksdb::{ColumnFamily, DB, ReadOptions, WriteBatch};
 
-use super::{Entry, Purged, codec};
+use super::{Entry, PurgePoint, codec};
 use crate::error::{Error, REPLACE_NODE};
 use crate::files;
-use crate::options::{self, Memory, TornTailPolicy};
+use crate::options::{self, BlockCache, TornTailPolicy};
 use crate::rewrite::rewrite;
 use crate::stats::DatabaseStats;
 
@@ -31,9 +31,9 @@ pub(super) struct LogDatabase {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ReadEnd {
     /// At the end of the range.
-    Whole,
+    EndOfRange,
     /// At the limit of bytes.
-    Limited,
+    ByteLimit,
     /// At an index that does not exist.
     Missing(u64),
 }
@@ -41,11 +41,11 @@ pub(super) enum ReadEnd {
 impl LogDatabase {
     pub(super) fn open(
         path: &Path,
-        memory: &Memory,
+        cache: &BlockCache,
         create: bool,
         tail: TornTailPolicy,
     ) -> Result<Self, rocksdb::Error> {
-        let options = options::log(memory, create, tail)?;
+        let options = options::log(cache, create, tail)?;
         let families = [ENTRIES, META].map(|name| (name, options.clone()));
         Ok(Self {
             database: DB::open_cf_with_opts(&options, path, families)?,
@@ -84,7 +84,7 @@ impl LogDatabase {
         let row = self.database.get_pinned_cf(family, codec::key(index));
         let row = row.map_err(|error| self.read_error(error))?;
         let decode =
-            |value: &[u8]| codec::decode(index, value).ok_or_else(|| self.bad_entry(index));
+            |value: &[u8]| codec::decode(index, value).ok_or_else(|| self.checksum_error(index));
         row.as_deref().map(decode).transpose()
     }
 
@@ -97,7 +97,7 @@ impl LogDatabase {
         let mut entries = Vec::new();
         let mut used = 0_usize;
         let mut expected = range.start;
-        let mut read_end = ReadEnd::Whole;
+        let mut read_end = ReadEnd::EndOfRange;
         self.visit(range.clone(), |entry| {
             if entry.index != expected {
                 read_end = ReadEnd::Missing(expected);
@@ -105,14 +105,14 @@ impl LogDatabase {
             }
             used = used.saturating_add(entry.payload.len());
             if used > max_bytes && !entries.is_empty() {
-                read_end = ReadEnd::Limited;
+                read_end = ReadEnd::ByteLimit;
                 return false;
             }
             expected = expected.saturating_add(1);
             entries.push(entry);
             true
         })?;
-        if read_end == ReadEnd::Whole && expected < range.end {
+        if read_end == ReadEnd::EndOfRange && expected < range.end {
             read_end = ReadEnd::Missing(expected);
         }
         Ok((entries, read_end))
@@ -136,7 +136,7 @@ impl LogDatabase {
             let Some(index) = codec::index(key) else {
                 return Err(self.damaged("a key that is not an index"));
             };
-            let entry = codec::decode(index, value).ok_or_else(|| self.bad_entry(index))?;
+            let entry = codec::decode(index, value).ok_or_else(|| self.checksum_error(index))?;
             if !visit(entry) {
                 break;
             }
@@ -165,7 +165,7 @@ impl LogDatabase {
         Ok(metas)
     }
 
-    pub(super) fn purged(&self) -> Result<Option<Purged>, Error> {
+    pub(super) fn purged(&self) -> Result<Option<PurgePoint>, Error> {
         let Some(value) = self.meta_row(PURGED)? else {
             return Ok(None);
         };
@@ -220,7 +220,11 @@ impl LogDatabase {
         Ok(())
     }
 
-    pub(super) fn add_purged(&self, batch: &mut WriteBatch, purged: &Purged) -> Result<(), Error> {
+    pub(super) fn add_purged(
+        &self,
+        batch: &mut WriteBatch,
+        purged: &PurgePoint,
+    ) -> Result<(), Error> {
         batch.put_cf(self.family(META)?, PURGED, codec::encode_purged(purged));
         Ok(())
     }
@@ -233,7 +237,7 @@ impl LogDatabase {
 
     /// Deletes the files that contain only purged entries. This only frees space, so after a failure the next
     /// compaction does it.
-    pub(super) fn release_files(&self, range: Range<u64>) {
+    pub(super) fn delete_purged_files(&self, range: Range<u64>) {
         if let Ok(family) = self.family(ENTRIES)
             && let Some(last) = range.end.checked_sub(1)
             && !range.is_empty()
@@ -257,7 +261,7 @@ impl LogDatabase {
         DatabaseStats::read(&self.database, families)
     }
 
-    pub(super) fn missing_entry(&self, index: u64) -> Error {
+    pub(super) fn missing_entry_error(&self, index: u64) -> Error {
         self.damaged(&format!("entry {index} is missing"))
     }
 
@@ -279,7 +283,7 @@ impl LogDatabase {
         Error::database("read", &self.path, REPLACE_NODE, error)
     }
 
-    fn bad_entry(&self, index: u64) -> Error {
+    fn checksum_error(&self, index: u64) -> Error {
         self.damaged(&format!("entry {index} does not match its checksum"))
     }
 

@@ -23,7 +23,7 @@ use std::fs;
 use super::{Position, Recovery};
 use crate::error::Error;
 use crate::files::DurableFile;
-use crate::identity::{Identity, Incarnation, number};
+use crate::identity::{Identity, Incarnation, parse_number};
 
 const HEADER: &str = "tally/log-mark/v1";
 
@@ -120,7 +120,7 @@ impl Mark {
         (lines.next()? == HEADER).then_some(())?;
         let mark = Self {
             genesis: lines.next()?.strip_prefix("genesis ")?.to_owned(),
-            ordinal: number(lines.next()?.strip_prefix("ordinal ")?)?,
+            ordinal: parse_number(lines.next()?.strip_prefix("ordinal ")?)?,
             incarnation: lines.next()?.strip_prefix("incarnation ")?.parse().ok()?,
             boot: BootId::parse(lines.next()?.strip_prefix("boot ")?).ok()?,
             position: match lines.next()?.strip_prefix("position ")? {
@@ -128,12 +128,12 @@ impl Mark {
                 pair => {
                     let (index, term) = pair.split_once(' ')?;
                     Some(Position {
-                        index: number(index)?,
-                        term: number(term)?,
+                        index: parse_number(index)?,
+                        term: parse_number(term)?,
                     })
                 }
             },
-            sequence: number(lines.next()?.strip_prefix("sequence ")?)?,
+            sequence: parse_number(lines.next()?.strip_prefix("sequence ")?)?,
             recovery: match lines.next()?.strip_prefix("tail ")? {
                 "whole" => Recovery::Clean,
                 "torn" => Recovery::TornTail,

@@ -4,7 +4,7 @@
 //! caller ──append──▶ tail cache (readable at once) ─▶ queue ─▶ one writer thread:
 //!        save_meta ─────────────────────────────────▶           take all that is queued (≤ 4 MiB)
 //!        truncate_after, purge_to ──▶ cache first ──▶           one batch, one fsync
-//!        note_meta (no fsync of its own) ───────────▶           completions, in the order of the calls
+//!        save_meta_lazily (no fsync of its own) ────▶           completions, in the order of the calls
 //! ```
 //! Operations are strictly first in, first out: a vote written after an entry is never durable
 //! before it. The crate uses an entry's index and term but not its contents, and there is no async
@@ -77,7 +77,7 @@ impl Entry {
 
 /// The end of the purged part of the log.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Purged {
+pub struct PurgePoint {
     /// The last purged entry.
     pub position: Position,
     /// The bytes given to [`LogDb::purge_to`] with it.
@@ -88,7 +88,7 @@ pub struct Purged {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Bounds {
     /// The end of the purged part, if any.
-    pub purged: Option<Purged>,
+    pub purged: Option<PurgePoint>,
     /// The last entry, or the last purged one if there is no entry; `None` for a log never written.
     pub last: Option<Position>,
 }
@@ -100,13 +100,13 @@ pub enum Recovery {
     Clean,
     /// A power cut tore the last write, and the log now ends before it. The lost part may have been
     /// acknowledged, so the node must neither vote nor stand for election until a leader has
-    /// brought it up to date. Reported at every start until [`LogDb::caught_up`] was called.
+    /// brought it up to date. Reported at every start until [`LogDb::mark_repaired`] was called.
     TornTail,
 }
 
 /// Called when the disk has carried out an operation, or with the reason why not. Runs on the
 /// writer's thread, or on the caller's if the operation is refused at once, so it must not block.
-pub type Done = Box<dyn FnOnce(Result<(), Error>) + Send>;
+pub type Callback = Box<dyn FnOnce(Result<(), Error>) + Send>;
 
 /// One group commit: what one fsync covered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -119,7 +119,7 @@ pub struct Group {
     pub bytes: usize,
     /// From the call of RocksDB to its return, the fsync included.
     pub write_duration: Duration,
-    /// Whether there was an fsync. A group that consists only of notes needs none.
+    /// Whether there was an fsync. A group that consists only of lazy saves needs none.
     pub synced: bool,
 }
 
@@ -225,25 +225,25 @@ impl LogDb {
 
     /// Appends entries after the last one. They are readable when this returns, and durable when
     /// `done` gets `Ok`. Indexes continue the log without a gap; the first entry ever has index 0.
-    pub fn append(&self, entries: Vec<Entry>, done: Done) {
+    pub fn append(&self, entries: Vec<Entry>, done: Callback) {
         self.shared.submit(Operation::Append { entries, done });
     }
 
     /// Writes a small value that must survive a power cut, such as a vote. Replaces the previous
     /// value.
-    pub fn save_meta(&self, key: &'static str, value: Bytes, done: Done) {
+    pub fn save_meta(&self, key: &'static str, value: Bytes, done: Callback) {
         self.shared.submit(Operation::SaveMeta { key, value, done });
     }
 
     /// Writes a small value that a crash may lose, such as the committed index. It is written
     /// within milliseconds, and goes to disk with the next operation that needs an fsync.
-    pub fn note_meta(&self, key: &'static str, value: Bytes) {
-        self.shared.submit(Operation::NoteMeta { key, value });
+    pub fn save_meta_lazily(&self, key: &'static str, value: Bytes) {
+        self.shared.submit(Operation::LazyMeta { key, value });
     }
 
     /// Removes every entry after `after`, or all entries if it is `None`. The mark is lowered
     /// durably before that. [`LogDb::flushed_end`] is lower as soon as this returns.
-    pub fn truncate_after(&self, after: Option<u64>, done: Done) {
+    pub fn truncate_after(&self, after: Option<u64>, done: Callback) {
         let end = after.map_or(0, |index| index.saturating_add(1));
         self.shared.submit(Operation::Truncate { end, done });
     }
@@ -252,9 +252,9 @@ impl LogDb {
     ///
     /// `upto` may lie beyond the end. A snapshot then replaces the whole log, which continues at
     /// `upto.index + 1`. The caller must have that snapshot on disk before the call.
-    pub fn purge_to(&self, upto: Position, label: Bytes, done: Done) {
+    pub fn purge_to(&self, upto: Position, label: Bytes, done: Callback) {
         let position = upto;
-        let upto = Purged { position, label };
+        let upto = PurgePoint { position, label };
         self.shared.submit(Operation::Purge { upto, done });
     }
 
@@ -274,8 +274,8 @@ impl LogDb {
 
     /// Ends [`Recovery::TornTail`] for good. The log and its small values must again have
     /// everything that this node may have acknowledged.
-    pub fn caught_up(&self, done: Done) {
-        self.shared.submit(Operation::CaughtUp { done });
+    pub fn mark_repaired(&self, done: Callback) {
+        self.shared.submit(Operation::MarkRepaired { done });
     }
 
     /// The ends of the log, including entries that are not yet durable.
@@ -307,11 +307,11 @@ impl LogDb {
                 continue;
             }
             if let ReadEnd::Missing(missing) = extent {
-                return Err(self.disk.missing_entry(missing));
+                return Err(self.disk.missing_entry_error(missing));
             }
-            if extent == ReadEnd::Whole {
+            if extent == ReadEnd::EndOfRange {
                 let used: usize = entries.iter().map(|entry| entry.payload.len()).sum();
-                cache::take_within(&mut entries, plan.cached, max_bytes.saturating_sub(used));
+                cache::extend_within(&mut entries, plan.cached, max_bytes.saturating_sub(used));
             }
             return Ok(entries);
         }
@@ -345,7 +345,7 @@ impl LogDb {
 
     /// Why the writer stopped, if it has.
     pub fn stopped(&self) -> Option<String> {
-        self.shared.stopped()
+        self.shared.stop_reason()
     }
 
     /// A file of the log that was deleted, by its path in the data directory. Believe only an answer that repeats.
@@ -372,7 +372,7 @@ impl LogDb {
             // A panic was already recorded as the reason why the writer stopped.
             let _ = thread.join();
         }
-        self.shared.closed_cleanly()
+        self.shared.check_not_stopped()
     }
 }
 

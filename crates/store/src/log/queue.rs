@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 
 use super::cache::{Contents, LogCache, ReadPlan};
-use super::{Bounds, Done, Entry, Purged};
+use super::{Bounds, Callback, Entry, PurgePoint};
 use crate::error::Error;
 
 /// Most bytes that may wait for the disk. Beyond this, callers wait for space: if a leader's disk stalls, its followers
@@ -21,35 +21,35 @@ const QUEUE_BYTES: usize = 32 << 20;
 const GROUP_BYTES: usize = 4 << 20;
 /// What an operation costs in addition to its payload, so that empty operations are limited too.
 const OPERATION_BYTES: usize = 64;
-/// For this long after a write, a note waits for the next operation. A note follows every append, so it would otherwise
-/// double the writes of a busy log.
-const NOTE_DELAY: Duration = Duration::from_millis(10);
+/// For this long after a write, a lazy save waits for the next operation. One follows every append, so it would
+/// otherwise double the writes of a busy log.
+const LAZY_SAVE_DELAY: Duration = Duration::from_millis(10);
 
 /// One operation for the writer.
 pub(super) enum Operation {
     Append {
         entries: Vec<Entry>,
-        done: Done,
+        done: Callback,
     },
     SaveMeta {
         key: &'static str,
         value: Bytes,
-        done: Done,
+        done: Callback,
     },
-    NoteMeta {
+    LazyMeta {
         key: &'static str,
         value: Bytes,
     },
     Truncate {
         end: u64,
-        done: Done,
+        done: Callback,
     },
     Purge {
-        upto: Purged,
-        done: Done,
+        upto: PurgePoint,
+        done: Callback,
     },
-    CaughtUp {
-        done: Done,
+    MarkRepaired {
+        done: Callback,
     },
 }
 
@@ -60,8 +60,8 @@ impl Operation {
                 sum.saturating_add(entry.payload.len())
                     .saturating_add(OPERATION_BYTES)
             }),
-            Self::SaveMeta { value, .. } | Self::NoteMeta { value, .. } => value.len(),
-            Self::Truncate { .. } | Self::Purge { .. } | Self::CaughtUp { .. } => 0,
+            Self::SaveMeta { value, .. } | Self::LazyMeta { value, .. } => value.len(),
+            Self::Truncate { .. } | Self::Purge { .. } | Self::MarkRepaired { .. } => 0,
         };
         payload.saturating_add(OPERATION_BYTES)
     }
@@ -73,8 +73,8 @@ impl Operation {
             | Self::SaveMeta { done, .. }
             | Self::Truncate { done, .. }
             | Self::Purge { done, .. }
-            | Self::CaughtUp { done } => done(result),
-            Self::NoteMeta { .. } => {}
+            | Self::MarkRepaired { done } => done(result),
+            Self::LazyMeta { .. } => {}
         }
     }
 }
@@ -114,8 +114,8 @@ struct State {
     /// The caller's values as accepted.
     metas: BTreeMap<String, Bytes>,
     phase: Phase,
-    /// Whether the writer wakes by itself within [`NOTE_DELAY`].
-    delays_notes: bool,
+    /// Whether the writer wakes by itself within [`LAZY_SAVE_DELAY`].
+    delays_lazy_saves: bool,
 }
 
 enum Phase {
@@ -148,7 +148,7 @@ impl SharedQueue {
                 cache,
                 metas,
                 phase: Phase::Open,
-                delays_notes: false,
+                delays_lazy_saves: false,
             }),
             has_work: Condvar::new(),
             has_space: Condvar::new(),
@@ -165,7 +165,7 @@ impl SharedQueue {
         match state.accept(&operation) {
             Ok(removed) => {
                 let is_delayed =
-                    state.delays_notes && matches!(operation, Operation::NoteMeta { .. });
+                    state.delays_lazy_saves && matches!(operation, Operation::LazyMeta { .. });
                 state.queued_bytes = state.queued_bytes.saturating_add(operation.bytes());
                 let accepted = AcceptedOperation { operation, removed };
                 state.queue.push_back(accepted);
@@ -188,10 +188,10 @@ impl SharedQueue {
     pub(super) fn next(&self, until: Option<Instant>) -> NextWrite {
         let mut state = self.lock();
         if state.queue.is_empty() && matches!(state.phase, Phase::Open) {
-            state.delays_notes = true;
-            let waited = self.has_work.wait_timeout(state, NOTE_DELAY);
+            state.delays_lazy_saves = true;
+            let waited = self.has_work.wait_timeout(state, LAZY_SAVE_DELAY);
             state = waited.unwrap_or_else(PoisonError::into_inner).0;
-            state.delays_notes = false;
+            state.delays_lazy_saves = false;
         }
         loop {
             if !state.queue.is_empty() {
@@ -218,20 +218,20 @@ impl SharedQueue {
     }
 
     /// Records that the writer has made a group durable. Returns the new flushed end.
-    pub(super) fn written(&self, group: &[AcceptedOperation]) -> u64 {
+    pub(super) fn record_written(&self, group: &[AcceptedOperation]) -> u64 {
         let mut state = self.lock();
         for accepted in group {
             match &accepted.operation {
                 Operation::Append { entries, .. } => {
                     if let Some(last) = entries.last() {
-                        state.cache.appended(last.index.saturating_add(1));
+                        state.cache.record_appended(last.index.saturating_add(1));
                     }
                 }
-                Operation::Truncate { .. } => state.cache.truncated(),
-                Operation::Purge { upto, .. } => state.cache.purged(upto.position),
+                Operation::Truncate { .. } => state.cache.record_truncated(),
+                Operation::Purge { upto, .. } => state.cache.record_purged(upto.position),
                 Operation::SaveMeta { .. }
-                | Operation::NoteMeta { .. }
-                | Operation::CaughtUp { .. } => {}
+                | Operation::LazyMeta { .. }
+                | Operation::MarkRepaired { .. } => {}
             }
         }
         state.cache.evict();
@@ -267,11 +267,11 @@ impl SharedQueue {
     }
 
     /// Records that the writer has ended without an error.
-    pub(super) fn closed(&self) {
+    pub(super) fn record_closed(&self) {
         self.lock().phase = Phase::Closed;
     }
 
-    pub(super) fn closed_cleanly(&self) -> Result<(), Error> {
+    pub(super) fn check_not_stopped(&self) -> Result<(), Error> {
         self.lock_for_read().map(drop)
     }
 
@@ -295,7 +295,7 @@ impl SharedQueue {
         self.flushed_end.load(Ordering::Acquire)
     }
 
-    pub(super) fn stopped(&self) -> Option<String> {
+    pub(super) fn stop_reason(&self) -> Option<String> {
         match &self.lock().phase {
             Phase::Stopped(reason) => Some(reason.clone()),
             Phase::Open | Phase::Closing | Phase::Closed => None,
@@ -329,7 +329,7 @@ impl State {
                 self.cache.check(entries)?;
                 self.cache.append(entries);
             }
-            Operation::SaveMeta { key, value, .. } | Operation::NoteMeta { key, value } => {
+            Operation::SaveMeta { key, value, .. } | Operation::LazyMeta { key, value } => {
                 self.metas.insert((*key).to_owned(), value.clone());
             }
             Operation::Truncate { end, .. } => return Ok(self.cache.truncate(*end)),
@@ -337,7 +337,7 @@ impl State {
                 self.cache.check_purge(upto.position)?;
                 return Ok(self.cache.purge(upto).unwrap_or_default());
             }
-            Operation::CaughtUp { .. } => {}
+            Operation::MarkRepaired { .. } => {}
         }
         Ok(0..0)
     }

@@ -15,7 +15,7 @@
 //! ```
 //! The changes are numbered without a gap. If some are missing and a later write says that they had
 //! been flushed, they were acknowledged, and the disk has lost them. If no later write says so,
-//! they were notes that need not be durable, or a write whose fsync had not returned.
+//! they were lazy saves that need not be durable, or a write whose fsync had not returned.
 //!
 //! Writes of releases without the watermark count as begun after everything before them had been
 //! flushed.
@@ -78,7 +78,7 @@ impl Watermark {
 pub(super) enum WalCondition {
     /// Every write follows the one before it. RocksDB judges how the last file ends.
     #[default]
-    Whole,
+    Intact,
     /// Something is missing before a complete write, and no write says that it had been flushed.
     Torn,
     /// The change with this number is missing, although it had been flushed.
@@ -195,7 +195,7 @@ impl WalReader {
             Some(missing) if missing <= watermark.flushed => WalCondition::Lost(missing),
             Some(_) => WalCondition::Torn,
             None if self.unreadable => WalCondition::Torn,
-            None => WalCondition::Whole,
+            None => WalCondition::Intact,
         };
         self.complete_to = Some(if is_complete && missing.is_none() {
             prior.saturating_add(head.changes.into())
@@ -304,7 +304,10 @@ mod tests {
     fn damage_is_a_loss_where_a_later_write_knows_that_it_was_flushed() {
         let writes = [write(1, 0), write(2, 1), write(3, 2), write(4, 2)];
         let whole = writes.concat();
-        assert_eq!(condition(std::slice::from_ref(&whole)), WalCondition::Whole);
+        assert_eq!(
+            condition(std::slice::from_ref(&whole)),
+            WalCondition::Intact
+        );
         let length = writes[0].len();
         for slot in 0..whole.len() {
             let mut bad = whole.clone();
@@ -314,7 +317,7 @@ mod tests {
                 1 => WalCondition::Lost(2),
                 2 => WalCondition::Torn,
                 // RocksDB judges how the file ends.
-                _ => WalCondition::Whole,
+                _ => WalCondition::Intact,
             };
             assert_eq!(condition(&[bad]), expected, "byte {slot}");
         }
@@ -327,14 +330,14 @@ mod tests {
         let notes = [write(1, 0), vec![0; 512], write(3, 1)].concat();
         assert_eq!(condition(&[notes]), WalCondition::Torn);
         let end = [write(1, 0), vec![0; 70_000]].concat();
-        assert_eq!(condition(&[end]), WalCondition::Whole);
+        assert_eq!(condition(&[end]), WalCondition::Intact);
     }
 
     #[test]
     fn without_watermarks_every_later_write_says_that_all_before_it_was_flushed() {
         let old = |first| record(WHOLE, &payload(first, None));
         let whole = [old(1), old(2), old(3)].concat();
-        assert_eq!(condition(&[whole]), WalCondition::Whole);
+        assert_eq!(condition(&[whole]), WalCondition::Intact);
         let damaged = [old(1), vec![0; 512], old(3)].concat();
         assert_eq!(condition(&[damaged]), WalCondition::Lost(2));
     }
@@ -352,7 +355,7 @@ mod tests {
             last.clone(),
         ];
         let whole = [parts.concat(), record(WHOLE, &second)].concat();
-        assert_eq!(condition(&[whole]), WalCondition::Whole);
+        assert_eq!(condition(&[whole]), WalCondition::Intact);
         // The write never ended, but its beginning still says what had been flushed.
         let torn = [write(1, 0), vec![0; 512], begun, middle, vec![0; 512], last].concat();
         assert_eq!(condition(&[torn]), WalCondition::Lost(2));
@@ -361,11 +364,11 @@ mod tests {
     #[test]
     fn files_follow_one_another() {
         let files = |second| [[write(1, 0), vec![9; 100]].concat(), second];
-        assert_eq!(condition(&files(write(2, 1))), WalCondition::Whole);
+        assert_eq!(condition(&files(write(2, 1))), WalCondition::Intact);
         assert_eq!(condition(&files(write(3, 1))), WalCondition::Torn);
         assert_eq!(condition(&files(write(3, 2))), WalCondition::Lost(2));
         // A file in between is missing that was no longer needed.
-        assert_eq!(condition(&[write(1, 0), write(9, 8)]), WalCondition::Whole);
+        assert_eq!(condition(&[write(1, 0), write(9, 8)]), WalCondition::Intact);
     }
 
     #[test]
@@ -377,6 +380,6 @@ mod tests {
         };
         after[14..31].copy_from_slice(&watermark.to_bytes());
         let files = [[write(1, 0), vec![9; 100]].concat(), record(WHOLE, &after)];
-        assert_eq!(condition(&files), WalCondition::Whole);
+        assert_eq!(condition(&files), WalCondition::Intact);
     }
 }

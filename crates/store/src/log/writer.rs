@@ -111,7 +111,7 @@ impl Writer {
                 NextWrite::Idle => {}
                 NextWrite::Closed => {
                     match self.raise_mark() {
-                        Ok(()) => self.shared.closed(),
+                        Ok(()) => self.shared.record_closed(),
                         Err(error) => self.stop(error, Vec::new()),
                     }
                     return;
@@ -139,7 +139,7 @@ impl Writer {
         // The group is on disk now, and a crash from here on loses none of it. Callers and
         // observers are told only after this point.
         let old_end = self.shared.flushed_end();
-        let flushed_end = self.shared.written(&group);
+        let flushed_end = self.shared.record_written(&group);
         for accepted in group {
             accepted.operation.finish(Ok(()));
         }
@@ -166,9 +166,9 @@ impl Writer {
         batch.put_log_data(self.watermark.to_bytes());
         let mut entries = 0_usize;
         let mut synced = false;
-        let mut caught_up = false;
+        let mut is_repaired = false;
         for AcceptedOperation { operation, removed } in group {
-            synced |= !matches!(operation, Operation::NoteMeta { .. });
+            synced |= !matches!(operation, Operation::LazyMeta { .. });
             match operation {
                 Operation::Append { entries: added, .. } => {
                     entries = entries.saturating_add(added.len());
@@ -176,7 +176,7 @@ impl Writer {
                         self.disk.add_entry(&mut batch, entry, &mut self.scratch)?;
                     }
                 }
-                Operation::SaveMeta { key, value, .. } | Operation::NoteMeta { key, value } => {
+                Operation::SaveMeta { key, value, .. } | Operation::LazyMeta { key, value } => {
                     self.disk.add_meta(&mut batch, key, value)?;
                 }
                 Operation::Truncate { .. } => self.disk.add_removal(&mut batch, removed.clone())?,
@@ -185,7 +185,7 @@ impl Writer {
                     self.disk.add_purged(&mut batch, upto)?;
                 }
                 Operation::Purge { .. } => {}
-                Operation::CaughtUp { .. } => caught_up = true,
+                Operation::MarkRepaired { .. } => is_repaired = true,
             }
         }
         let bytes = batch.size_in_bytes();
@@ -194,7 +194,7 @@ impl Writer {
             Error::disk(format!("write `{}`", self.disk.path().display()), error)
         })?;
         let write_duration = start.elapsed();
-        self.after_write(group, synced, caught_up)?;
+        self.after_write(group, synced, is_repaired)?;
         Ok(Group {
             operations: group.len(),
             entries,
@@ -208,21 +208,21 @@ impl Writer {
         &mut self,
         group: &[AcceptedOperation],
         synced: bool,
-        caught_up: bool,
+        is_repaired: bool,
     ) -> Result<(), Error> {
         for AcceptedOperation { operation, removed } in group {
             if let Operation::Purge { upto, .. } = operation
                 && !removed.is_empty()
             {
                 self.purged = Some(upto.position);
-                self.disk.release_files(removed.clone());
+                self.disk.delete_purged_files(removed.clone());
             }
         }
         if synced {
             self.watermark.flushed = self.disk.sequence();
             self.is_mark_stale = true;
         }
-        if caught_up {
+        if is_repaired {
             self.mark.recovery = Recovery::Clean;
             self.mark.save(&self.mark_file)?;
         }
@@ -238,9 +238,9 @@ impl Writer {
                 Operation::Truncate { .. } => Some(accepted.removed.start),
                 Operation::Append { .. }
                 | Operation::SaveMeta { .. }
-                | Operation::NoteMeta { .. }
+                | Operation::LazyMeta { .. }
                 | Operation::Purge { .. }
-                | Operation::CaughtUp { .. } => None,
+                | Operation::MarkRepaired { .. } => None,
             });
         let Some(end) = lowest.min() else {
             return Ok(());
@@ -278,7 +278,7 @@ impl Writer {
         }
         match self.disk.entry(index)? {
             Some(entry) => Ok(Some(entry.position())),
-            None => Err(self.disk.missing_entry(index)),
+            None => Err(self.disk.missing_entry_error(index)),
         }
     }
 

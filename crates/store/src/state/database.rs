@@ -11,7 +11,7 @@ use rocksdb::{ColumnFamily, DB, DBRawIterator, Options, PrefixRange, ReadOptions
 use super::REBUILD_ADVICE;
 use crate::error::Error;
 use crate::files::{self, DurableFile};
-use crate::options::{self, Memory};
+use crate::options::{self, BlockCache};
 use crate::rewrite::rewrite;
 use crate::stats::DatabaseStats;
 
@@ -72,10 +72,10 @@ impl StateDb {
     pub(super) fn open(
         path: &Path,
         tables: &[&'static str],
-        memory: &Memory,
+        cache: &BlockCache,
         create: bool,
     ) -> Result<Self, Error> {
-        let options = options::state(memory, create);
+        let options = options::state(cache, create);
         if path.join("CURRENT").exists() {
             refuse_unknown_tables(path, tables, &options)?;
         }
@@ -89,9 +89,9 @@ impl StateDb {
     pub(super) fn open_for_reading(
         path: &Path,
         tables: &[&'static str],
-        memory: &Memory,
+        cache: &BlockCache,
     ) -> Result<Self, Error> {
-        let options = options::state(memory, false);
+        let options = options::state(cache, false);
         refuse_unknown_tables(path, tables, &options)?;
         let families = tables.iter().map(|table| (*table, options.clone()));
         let database = DB::open_cf_with_opts_for_read_only(&options, path, families, false)

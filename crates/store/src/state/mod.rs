@@ -20,8 +20,8 @@ use std::sync::{Arc, Mutex, PoisonError, RwLock};
 use crate::directory::{DataDir, make_directory};
 use crate::error::Error;
 use crate::files::{self, DurableFile};
-use crate::identity::number;
-use crate::options::Memory;
+use crate::identity::parse_number;
+use crate::options::BlockCache;
 pub use database::{Change, CheckpointFile, StateDb, StateSnapshot, Visit};
 
 const HEADER: &str = "tally/current-state/v1";
@@ -34,7 +34,7 @@ pub struct StateStore {
     folder: PathBuf,
     pointer: DurableFile,
     tables: Vec<&'static str>,
-    memory: Memory,
+    cache: BlockCache,
     // INVARIANT: never locked during disk work, because every read takes it.
     current: RwLock<Arc<StateDb>>,
     /// The generation of the current state. It is locked during an installation.
@@ -52,7 +52,7 @@ impl StateStore {
         let folder = directory.states_path();
         make_directory(&folder)?;
         let pointer = directory.current_state_file();
-        let memory = directory.memory().clone();
+        let cache = directory.cache().clone();
         let generation = match read_pointer(&pointer)? {
             Some(generation) => {
                 let path = generation_path(&folder, generation);
@@ -63,17 +63,17 @@ impl StateStore {
                 }
                 generation
             }
-            None => create_first(&folder, &pointer, tables, &memory)?,
+            None => create_first(&folder, &pointer, tables, &cache)?,
         };
         let path = generation_path(&folder, generation);
-        let database = StateDb::open(&path, tables, &memory, false)?;
+        let database = StateDb::open(&path, tables, &cache, false)?;
         database.verify_rows()?;
         remove_all_but(&folder, &path)?;
         Ok(Self {
             folder,
             pointer,
             tables: tables.to_vec(),
-            memory,
+            cache,
             current: RwLock::new(Arc::new(database)),
             generation: Mutex::new(generation),
             received: AtomicU64::new(0),
@@ -93,7 +93,7 @@ impl StateStore {
 
     /// Opens the checkpoint in `path` for reading. Neither the checkpoint nor the current state is changed.
     pub fn inspect(&self, path: &Path) -> Result<StateDb, Error> {
-        StateDb::open_for_reading(path, &self.tables, &self.memory)
+        StateDb::open_for_reading(path, &self.tables, &self.cache)
     }
 
     /// Creates an empty folder for the files of a snapshot. It is a new one each time, because the files of an earlier
@@ -122,7 +122,7 @@ impl StateStore {
         fs::rename(incoming, &path).map_err(|error| Error::file("rename", incoming, error))?;
         files::fsync(&self.folder)?;
         // Opened before it becomes current: a snapshot that does not open must not replace a state that does.
-        let database = match StateDb::open(&path, &self.tables, &self.memory, false) {
+        let database = match StateDb::open(&path, &self.tables, &self.cache, false) {
             Ok(database) => Arc::new(database),
             Err(error) => {
                 files::remove_tree(&path)?;
@@ -158,7 +158,7 @@ impl DataDir {
         let existing = files::list(&parent)?;
         let numbers = existing
             .iter()
-            .filter_map(|path| number(path.file_name()?.to_str()?));
+            .filter_map(|path| parse_number(path.file_name()?.to_str()?));
         let next = numbers.max().unwrap_or_default().saturating_add(1);
         let target = parent.join(next.to_string());
         make_directory(&target)?;
@@ -191,19 +191,19 @@ fn create_first(
     folder: &Path,
     pointer: &DurableFile,
     tables: &[&'static str],
-    memory: &Memory,
+    cache: &BlockCache,
 ) -> Result<u64, Error> {
     const FIRST: u64 = 1;
     let path = generation_path(folder, FIRST);
     for entry in files::list(folder)? {
-        let is_first = entry == path && StateDb::open(&path, tables, memory, true)?.is_empty()?;
+        let is_first = entry == path && StateDb::open(&path, tables, cache, true)?.is_empty()?;
         if !is_first && !is_incoming(&entry) {
             let (pointer, entry) = (pointer.path().display(), entry.display());
             let what = format!("`{pointer}` is missing, but `{entry}` exists");
             return Err(Error::damaged(what, REBUILD_ADVICE));
         }
     }
-    drop(StateDb::open(&path, tables, memory, true)?);
+    drop(StateDb::open(&path, tables, cache, true)?);
     files::sync_tree(&path)?;
     files::fsync(folder)?;
     write_pointer(pointer, FIRST)?;
@@ -240,7 +240,7 @@ fn read_pointer(pointer: &DurableFile) -> Result<Option<u64>, Error> {
     let generation = text
         .strip_prefix(HEADER)
         .and_then(|rest| rest.strip_prefix("\ngeneration "))
-        .and_then(|rest| number(rest.strip_suffix('\n')?));
+        .and_then(|rest| parse_number(rest.strip_suffix('\n')?));
     generation.map(Some).ok_or_else(|| {
         let path = pointer.path().display();
         Error::other_version(format!("`{path}` is not a pointer of this version"))

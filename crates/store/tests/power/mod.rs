@@ -116,7 +116,7 @@ fn write_groups(folder: &Path) {
                 .write_all(format!("acked {next}\n").as_bytes())
                 .expect("stdout");
             for note in 0..NOTES {
-                log.note_meta("note", note.to_be_bytes().repeat(12).into());
+                log.save_meta_lazily("note", note.to_be_bytes().repeat(12).into());
                 notes.recv().expect("a note is written");
             }
         }

@@ -8,7 +8,7 @@ use tokio::time::{sleep, timeout};
 
 use super::IncomingSnapshots;
 use crate::config::BlockingExecutor;
-use crate::suite::others::{OtherMembers, members, snapshot_up_to};
+use crate::suite::other_members::{OtherMembers, members, snapshot_up_to};
 use crate::suite::sim::disk::SimDisk;
 use crate::types::{AppendEntries, Entry, LeaderId, LogId, Payload, Vote};
 use crate::{RefusedMessage, Replica, ReplicaConfig, suite, wire};

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
-use replica::seams::{Bounds, Fact, Flushed, Log, Position, Record};
+use replica::seams::{Bounds, Fact, FlushCallback, Log, Position, Record};
 use tokio::sync::{Notify, oneshot};
 
 use super::super::mutant;
@@ -17,7 +17,7 @@ struct Shared {
     disk: SimDisk,
     /// The readable contents: everything that was queued.
     view: Mutex<Contents>,
-    waiting: Mutex<VecDeque<(Write, Flushed)>>,
+    waiting: Mutex<VecDeque<(Write, FlushCallback)>>,
     work: Notify,
 }
 
@@ -60,7 +60,7 @@ impl Shared {
         }
     }
 
-    fn queue(&self, write: Write, done: Flushed) {
+    fn queue(&self, write: Write, done: FlushCallback) {
         self.view.lock().unwrap().take(&write);
         self.waiting.lock().unwrap().push_back((write, done));
         self.work.notify_one();
@@ -114,7 +114,7 @@ impl Log for SimLog {
         })
     }
 
-    fn append(&self, records: Vec<Record>, done: Flushed) {
+    fn append(&self, records: Vec<Record>, done: FlushCallback) {
         let write = Write::Append(records);
         if mutant("callback-before-fsync") {
             self.shared.queue(write, Box::new(|_| {}));
@@ -145,21 +145,20 @@ impl Log for SimLog {
         Ok(records)
     }
 
-    async fn save(&self, fact: Fact, value: Bytes) -> io::Result<()> {
-        if fact == Fact::Vote && mutant("vote-not-fsynced") {
-            self.note(fact, value);
+    async fn save(&self, key: Fact, value: Bytes) -> io::Result<()> {
+        if key == Fact::Vote && mutant("vote-not-fsynced") {
+            self.save_lazily(key, value);
             return Ok(());
         }
-        self.shared.written(Write::Fact(fact, value)).await
+        self.shared.written(Write::Fact(key, value)).await
     }
 
-    fn note(&self, fact: Fact, value: Bytes) {
-        self.shared
-            .queue(Write::Fact(fact, value), Box::new(|_| {}));
+    fn save_lazily(&self, key: Fact, value: Bytes) {
+        self.shared.queue(Write::Fact(key, value), Box::new(|_| {}));
     }
 
-    fn fact(&self, fact: Fact) -> io::Result<Option<Bytes>> {
-        Ok(self.shared.view.lock().unwrap().facts.get(&fact).cloned())
+    fn meta(&self, key: Fact) -> io::Result<Option<Bytes>> {
+        Ok(self.shared.view.lock().unwrap().facts.get(&key).cloned())
     }
 
     fn is_torn(&self) -> bool {

@@ -151,7 +151,7 @@ fn entries(range: Range<u64>, term: u64) -> Vec<Entry> {
     range.map(|index| entry(index, term, 200)).collect()
 }
 
-fn wait(call: impl FnOnce(Done)) -> Result<(), Error> {
+fn wait(call: impl FnOnce(Callback)) -> Result<(), Error> {
     let (sender, receiver) = mpsc::channel();
     call(Box::new(move |result| sender.send(result).unwrap()));
     receiver.recv().unwrap()

@@ -46,7 +46,7 @@ fn writes_queued_during_an_fsync_share_the_next_in_order() {
     let listener = Arc::new(Listener::default());
     let log = desk.open_with(commit, Arc::clone(&listener));
     let (sender, completed) = mpsc::channel();
-    let done = |name: &'static str| -> Done {
+    let done = |name: &'static str| -> Callback {
         let sender = sender.clone();
         Box::new(move |result| {
             result.unwrap();
@@ -107,7 +107,7 @@ fn a_note_is_written_without_an_fsync_of_its_own() {
     let desk = Desk::new();
     let listener = Arc::new(Listener::default());
     let log = desk.open_with(Commit::to_disk(), Arc::clone(&listener));
-    log.note_meta("committed", Bytes::from_static(b"7"));
+    log.save_meta_lazily("committed", Bytes::from_static(b"7"));
     log.close().unwrap();
     drop(log);
     let synced: Vec<_> = listener
@@ -142,7 +142,7 @@ fn after_one_failed_write_everything_fails_and_nothing_is_written_again() {
     log.append_and_wait(entries(0..3, 1));
 
     let (sender, completed) = mpsc::channel();
-    let done = |name: &'static str| -> Done {
+    let done = |name: &'static str| -> Callback {
         let sender = sender.clone();
         Box::new(move |result| sender.send((name, result.unwrap_err())).unwrap())
     };
@@ -268,7 +268,7 @@ fn everything_acknowledged_is_there_after_a_kill() {
     let bounds = again.log.bounds().unwrap();
     assert_eq!(
         bounds.purged,
-        Some(Purged {
+        Some(PurgePoint {
             position: upto,
             label
         })

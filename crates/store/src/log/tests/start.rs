@@ -129,7 +129,7 @@ fn a_tail_torn_by_a_power_cut_is_cut_off_and_remembered_until_a_leader_has_fille
         "a restart does not make it forget"
     );
     log.append_and_wait(entries(10..12, 2));
-    wait(|done| log.caught_up(done)).unwrap();
+    wait(|done| log.mark_repaired(done)).unwrap();
     drop(log);
     let log = desk.open_after_power_cut().unwrap();
     assert_eq!(log.recovery(), Recovery::Clean);

@@ -27,7 +27,7 @@ impl<S: State> Replica<S> {
     /// Transfers leadership to this voter, and waits until another node leads. Only the leader can
     /// do this. It refuses a voter that cannot lead, or whose disk is slow.
     pub async fn transfer_leadership_to(&self, target: u64) -> Result<(), Error> {
-        self.inner.links.wait_until_fit(target).await;
+        self.inner.links.wait_until_can_lead(target).await;
         let (status, links) = (self.leader_status()?, self.links());
         let slow_message = || {
             let milliseconds = links.flush_time(target).as_millis();
@@ -35,7 +35,7 @@ impl<S: State> Replica<S> {
                 "its disk takes {milliseconds} ms for a flush, so an election would stop receipts for seconds"
             )
         };
-        let problem = obstacle(&links, status.ordinal, target).map(str::to_owned);
+        let problem = takeover_problem(&links, status.ordinal, target).map(str::to_owned);
         match problem.or_else(|| (!self.has_fast_disk(&links, target)).then(slow_message)) {
             None => self.hand_over(target, status.term).await,
             Some(problem) => {
@@ -89,12 +89,12 @@ impl<S: State> Replica<S> {
         let (links, own_id) = (self.links(), status.ordinal);
         let max_wait = self.inner.config.probe_period.as_millis();
         let voters = status.members.voters.iter().copied();
-        let candidates =
-            voters.filter(|voter| *voter != own_id && obstacle(&links, own_id, *voter).is_none());
+        let candidates = voters
+            .filter(|voter| *voter != own_id && takeover_problem(&links, own_id, *voter).is_none());
         let ranked = candidates.filter_map(|voter| {
             let matched = status.matched.get(&voter).copied().flatten()?;
             let silence_ms = status.answered_ms_ago.get(&voter).copied().flatten()?;
-            let is_trusted = self.inner.waits.last_deposed() != Some(voter);
+            let is_trusted = self.inner.watchdog.last_deposed() != Some(voter);
             let has_fast_disk = self.has_fast_disk(&links, voter);
             let rank = (is_trusted, has_fast_disk, matched, Reverse(silence_ms));
             (u128::from(silence_ms) <= max_wait).then_some((rank, voter))
@@ -108,12 +108,12 @@ impl<S: State> Replica<S> {
 }
 
 /// Why `target` cannot take over from `leader`.
-fn obstacle(links: &LinkMap, leader: u64, target: u64) -> Option<&'static str> {
+fn takeover_problem(links: &LinkMap, leader: u64, target: u64) -> Option<&'static str> {
     if links.is_cut_off(target) || links.fails(leader, target) {
         Some("it does not respond, or its links to the other nodes are broken")
-    } else if !links.is_able(target) {
+    } else if !links.can_vote(target) {
         Some("its disk has stalled, or it is recovering its log")
-    } else if !links.is_fit(target) {
+    } else if !links.can_lead(target) {
         Some("it is drained, stopping or full, or it no longer cosigns")
     } else {
         None

@@ -9,7 +9,7 @@ use futures::stream::{BoxStream, StreamExt};
 
 use proto::raft;
 
-use super::others::members;
+use super::other_members::members;
 use super::sim::disk::{SimDisk, SimState};
 use crate::config::BlockingExecutor;
 use crate::seams::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, Transport};
@@ -17,7 +17,7 @@ use crate::{Inbound, PeerNode, RefusedMessage, Replica, ReplicaConfig};
 
 /// The nodes that can be called.
 #[derive(Clone, Default)]
-pub(crate) struct JoinedNodes(Arc<Mutex<Network>>);
+pub(crate) struct InProcessCluster(Arc<Mutex<Network>>);
 
 #[derive(Default)]
 struct Network {
@@ -35,7 +35,7 @@ struct Network {
     append_streams: usize,
 }
 
-impl JoinedNodes {
+impl InProcessCluster {
     /// Starts node `ordinal` on an empty disk. Node 1 creates the cluster.
     pub(crate) async fn start(&self, ordinal: u64) -> Replica<SimState> {
         let disk = SimDisk::new(ordinal, 100..101);
@@ -125,22 +125,22 @@ impl JoinedNodes {
 /// The transport of one node.
 pub(crate) struct Caller {
     from: u64,
-    joined: JoinedNodes,
+    joined: InProcessCluster,
 }
 
 /// One node's client for another.
 #[derive(Clone)]
-pub(crate) struct JoinedClient {
+pub(crate) struct InProcessClient {
     from: u64,
     to: u64,
-    joined: JoinedNodes,
+    joined: InProcessCluster,
 }
 
 impl Transport for Caller {
-    type Peer = JoinedClient;
+    type Peer = InProcessClient;
 
-    fn peer(&self, ordinal: u64, _node: &PeerNode, _lane: Lane) -> JoinedClient {
-        JoinedClient {
+    fn peer(&self, ordinal: u64, _node: &PeerNode, _lane: Lane) -> InProcessClient {
+        InProcessClient {
             from: self.from,
             to: ordinal,
             joined: self.joined.clone(),
@@ -148,7 +148,7 @@ impl Transport for Caller {
     }
 }
 
-impl JoinedClient {
+impl InProcessClient {
     fn inbound(&self) -> Result<Inbound<SimState>, PeerFailure> {
         let network = self.joined.lock();
         let is_open = !network.closed.contains(&(self.from, self.to));
@@ -161,7 +161,7 @@ fn to_failure(refused: &RefusedMessage) -> PeerFailure {
     PeerFailure::Broken(refused.to_string())
 }
 
-impl Peer for JoinedClient {
+impl Peer for InProcessClient {
     async fn append(
         &self,
         requests: BoxStream<'static, raft::AppendRequest>,

@@ -13,16 +13,16 @@ use crate::mutex::lock;
 
 /// The unwritten commits of one state.
 #[derive(Debug, Default)]
-pub(super) struct Unwritten {
+pub(super) struct WriteBuffer {
     // INVARIANT: a commit is removed only after the database has it.
-    commits: RwLock<Pending>,
+    commits: RwLock<PendingCommits>,
     /// Held during a write, so that batches reach the database in order.
     writing: Mutex<()>,
 }
 
 /// The unwritten commits at one moment, oldest first.
 #[derive(Debug, Default, Clone)]
-pub(super) struct Pending(Arc<Vec<Arc<Commit>>>);
+pub(super) struct PendingCommits(Arc<Vec<Arc<Commit>>>);
 
 #[derive(Debug)]
 struct Commit {
@@ -34,7 +34,7 @@ struct Commit {
 /// The newest change of each row, in ascending order of table and key.
 pub(super) type Batch<'a> = Vec<&'a Row>;
 
-impl Unwritten {
+impl WriteBuffer {
     /// Adds a commit. Returns the number of rows that now wait.
     pub(super) fn add(&self, Changes { mut rows }: Changes, applied: Bytes) -> usize {
         rows.sort_by(|one, other| (one.table, &one.key).cmp(&(other.table, &other.key)));
@@ -45,7 +45,10 @@ impl Unwritten {
 
     /// Returns the pending commits and a snapshot of the database. No later commit is written until `snapshot` has
     /// returned, so the two together are the state at one moment.
-    pub(super) fn pending_with_snapshot<S>(&self, snapshot: impl FnOnce() -> S) -> (Pending, S) {
+    pub(super) fn pending_with_snapshot<S>(
+        &self,
+        snapshot: impl FnOnce() -> S,
+    ) -> (PendingCommits, S) {
         let pending = self.read_lock();
         (pending.clone(), snapshot())
     }
@@ -70,16 +73,16 @@ impl Unwritten {
         Ok(())
     }
 
-    fn read_lock(&self) -> RwLockReadGuard<'_, Pending> {
+    fn read_lock(&self) -> RwLockReadGuard<'_, PendingCommits> {
         self.commits.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn write_lock(&self) -> RwLockWriteGuard<'_, Pending> {
+    fn write_lock(&self) -> RwLockWriteGuard<'_, PendingCommits> {
         self.commits.write().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Pending {
+impl PendingCommits {
     /// The label of the last commit.
     pub(super) fn applied(&self) -> Option<&Bytes> {
         self.0.last().map(|commit| &commit.applied)

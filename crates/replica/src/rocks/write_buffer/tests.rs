@@ -69,13 +69,13 @@ fn readers_see_the_same_rows_before_and_after_a_write() {
 
 #[test]
 fn a_commit_during_a_write_waits_for_the_next() {
-    let unwritten = super::Unwritten::default();
-    unwritten.add(changes(0), Bytes::from_static(b"first"));
+    let write_buffer = super::WriteBuffer::default();
+    write_buffer.add(changes(0), Bytes::from_static(b"first"));
     let mut labels = Vec::new();
     for _ in 0..3 {
-        let written = unwritten.write(|_rows, label| {
+        let written = write_buffer.write(|_rows, label| {
             if labels.is_empty() {
-                unwritten.add(changes(2), Bytes::from_static(b"second"));
+                write_buffer.add(changes(2), Bytes::from_static(b"second"));
             }
             labels.push(label.to_vec());
             Ok::<_, ()>(())

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
 use super::*;
-use crate::suite::joined::JoinedNodes;
+use crate::suite::in_process::InProcessCluster;
 use crate::suite::sim::disk::SimState;
 
 /// What all nodes share.
@@ -39,7 +39,7 @@ impl Receipts for Node {
 async fn start(idle: &[u64], judging: &[u64]) -> ([Replica<SimState>; 3], Arc<Night>) {
     let night = Arc::new(Night::default());
     night.idle.lock().unwrap().extend(idle);
-    let nodes = JoinedNodes::default().start_all().await;
+    let nodes = InProcessCluster::default().start_all().await;
     for (ordinal, replica) in (1..).zip(&nodes) {
         if judging.contains(&ordinal) {
             let node = Node(replica.clone(), Arc::clone(&night));

@@ -30,7 +30,7 @@ use crate::wire;
 
 /// openraft's state machine over the [`State`] seam.
 #[derive(Debug)]
-pub(crate) struct Machine<S> {
+pub(crate) struct StateMachine<S> {
     state: Arc<S>,
     watermark: Arc<DurableWatermark>,
     digests: Arc<RecentDigests>,
@@ -42,7 +42,7 @@ pub(crate) struct Machine<S> {
 }
 
 /// Consensus over this machine.
-pub(crate) type Raft<S> = openraft::Raft<TypeConfig, Machine<S>>;
+pub(crate) type Raft<S> = openraft::Raft<TypeConfig, StateMachine<S>>;
 
 /// The results of one step.
 struct Step {
@@ -53,7 +53,7 @@ struct Step {
     digests: Vec<(u64, Hash)>,
 }
 
-impl<S: State> Machine<S> {
+impl<S: State> StateMachine<S> {
     pub(crate) fn new(
         state: Arc<S>,
         watermark: Arc<DurableWatermark>,
@@ -83,7 +83,7 @@ impl<S: State> Machine<S> {
         let step = self.blocking.run(move || apply(&*state, entries)).await?;
         // The state now has the whole step. If the process crashes before it answers, the client
         // sends the same bytes again and gets the same leaf.
-        self.digests.applied(step.digests);
+        self.digests.extend(step.digests);
         let last = step.sizes.last().copied();
         if let Some((index, size)) = last {
             self.observer.on_event(&Event::Applied { index, size });
@@ -91,7 +91,7 @@ impl<S: State> Machine<S> {
         if !self.announce_delay.is_zero() {
             tokio::time::sleep(self.announce_delay).await;
         }
-        self.watermark.applied(&step.sizes);
+        self.watermark.record_applied(&step.sizes);
         let mut has_answered = false;
         for (responder, reply) in responders.into_iter().zip(step.replies) {
             if let Some(responder) = responder {
@@ -109,7 +109,7 @@ impl<S: State> Machine<S> {
 
 /// Applies `entries` in order and commits them in one step.
 fn apply<S: State>(state: &S, entries: Vec<Entry>) -> io::Result<Step> {
-    let mut applied = position(state)?;
+    let mut applied = last_applied(state)?;
     let mut overlay = Overlay::new(state);
     let mut replies = Vec::with_capacity(entries.len());
     let mut sizes = Vec::with_capacity(entries.len());
@@ -137,7 +137,7 @@ fn apply<S: State>(state: &S, entries: Vec<Entry>) -> io::Result<Step> {
                         let (answer, changes) =
                             headquarters::apply(&overlay, &work).map_err(io::Error::other)?;
                         overlay.absorb(changes);
-                        Reply::Work(answer)
+                        Reply::Headquarters(answer)
                     }
                 }
             }
@@ -169,7 +169,7 @@ fn raise_rule_level(tables: &impl Tables, level: RuleLevel) -> io::Result<ledger
 }
 
 /// The last log entry that `state` has applied, and the membership at that point.
-pub(crate) fn position<S: State>(state: &S) -> io::Result<SnapshotMeta> {
+pub(crate) fn last_applied<S: State>(state: &S) -> io::Result<SnapshotMeta> {
     read_position(state.applied()?)
 }
 
@@ -186,7 +186,7 @@ pub(crate) fn read_position(label: Option<Bytes>) -> io::Result<SnapshotMeta> {
 
 /// Position and tree size of `state`.
 pub(crate) fn progress<S: State>(state: &S) -> io::Result<Progress> {
-    let applied = position(state)?;
+    let applied = last_applied(state)?;
     Ok(Progress {
         log_index: applied.last_log_id.map(|log_id| log_id.index),
         tree_size: tree_size(state)?,
@@ -209,12 +209,12 @@ fn snapshot_of<I: Image>(image: I) -> io::Result<Snapshot<I>> {
     })
 }
 
-impl<S: State> RaftStateMachine<TypeConfig> for Machine<S> {
+impl<S: State> RaftStateMachine<TypeConfig> for StateMachine<S> {
     type SnapshotData = S::Image;
     type SnapshotBuilder = SnapshotWriter<S>;
 
     async fn applied_state(&mut self) -> io::Result<(Option<LogId>, StoredMembership)> {
-        let applied = position(&*self.state)?;
+        let applied = last_applied(&*self.state)?;
         Ok((applied.last_log_id, applied.last_membership))
     }
 
@@ -252,7 +252,7 @@ impl<S: State> RaftStateMachine<TypeConfig> for Machine<S> {
             let size = progress.tree_size;
             self.observer.on_event(&Event::Installed { index, size });
         }
-        self.watermark.installed(progress);
+        self.watermark.record_installed(progress);
         Ok(())
     }
 
@@ -319,7 +319,7 @@ mod tests {
         config.observer = Arc::<Told>::clone(&told);
         let state = Arc::new(SimDisk::new(1, 0..1).state());
         let watermark = Arc::new(DurableWatermark::new(Progress::default(), None));
-        let mut machine = Machine::new(Arc::clone(&state), Arc::clone(&watermark), &config);
+        let mut machine = StateMachine::new(Arc::clone(&state), Arc::clone(&watermark), &config);
         let leader = LeaderId {
             term: 1,
             node_id: 1,
@@ -335,7 +335,7 @@ mod tests {
         assert!((&mut building).now_or_never().is_none());
         assert!(told.0.lock().unwrap().is_empty());
 
-        watermark.applied(&step.sizes);
+        watermark.record_applied(&step.sizes);
         building.await.unwrap();
         let told = told.0.lock().unwrap();
         assert!(matches!(told[..], [Event::Snapshot { index: 1 }]));

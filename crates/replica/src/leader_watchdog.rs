@@ -19,7 +19,7 @@ use tokio::time::{Instant, sleep};
 
 use self::complaint::Complaint;
 use crate::Replica;
-use crate::link_report::{STALL_LIMIT, WorkReport};
+use crate::link_report::{STALL_LIMIT, WorkStatus};
 use crate::mutex::lock;
 use crate::seams::State;
 
@@ -49,14 +49,14 @@ pub fn test_entry() -> Command {
 
 /// This node's waits for the leader.
 #[derive(Debug, Default)]
-pub(crate) struct LeaderWaits {
+pub(crate) struct WatchdogState {
     has_unanswered_report: AtomicBool,
     needs_test: AtomicBool,
     has_passed_test: AtomicBool,
     complaint: Mutex<Complaint>,
 }
 
-impl LeaderWaits {
+impl WatchdogState {
     /// The node that a majority has deposed last.
     pub(crate) fn last_deposed(&self) -> Option<u64> {
         lock(&self.complaint).last_deposed
@@ -67,7 +67,7 @@ impl<S: State> Replica<S> {
     /// Judges the leader until the future is dropped. Run it on the threads that serve reports: if they stop, the other
     /// nodes learn that this one is unfit to lead.
     pub async fn judge_leader(&self, receipts: &impl Receipts) {
-        join(self.watch_work(receipts), self.run_tests(receipts)).await;
+        join(self.watch_progress(receipts), self.run_tests(receipts)).await;
     }
 
     /// Waits for a leader's answer to a report. If that takes long, all nodes begin to test the leader. `None` if
@@ -87,12 +87,15 @@ impl<S: State> Replica<S> {
 
     /// Records that a report got no outcome from the leader. A refusal is an outcome.
     pub fn note_unanswered_report(&self) {
-        self.inner.waits.has_unanswered_report.store(true, Relaxed);
+        self.inner
+            .watchdog
+            .has_unanswered_report
+            .store(true, Relaxed);
     }
 
     /// For how long reports have waited without a new checkpoint; zero if none waits.
     pub fn waited(&self) -> Duration {
-        let since = lock(&self.inner.waits.complaint).waiting_since;
+        let since = lock(&self.inner.watchdog.complaint).waiting_since;
         since.map_or(Duration::ZERO, |since| since.elapsed())
     }
 
@@ -104,8 +107,8 @@ impl<S: State> Replica<S> {
     }
 
     /// Counts checks instead of seconds, so that a node that was suspended does not blame the leader when it continues.
-    async fn watch_work(&self, receipts: &impl Receipts) {
-        let (waits, links) = (&self.inner.waits, &self.inner.links);
+    async fn watch_progress(&self, receipts: &impl Receipts) {
+        let (watchdog, links) = (&self.inner.watchdog, &self.inner.links);
         let period = self.inner.config.probe_period;
         let interval = period / CHECKS_PER_PERIOD;
         let (mut last_checkpoint, mut last_applied, mut stalled_checks) = (None, None, 0_u32);
@@ -121,12 +124,12 @@ impl<S: State> Replica<S> {
             let has_waiting_leaves = Some(self.applied_watch().borrow().tree_size) > checkpoint;
             let has_progress = checkpoint.is_none()
                 || checkpoint > last_checkpoint
-                || (waits.has_passed_test.load(Relaxed) && !has_waiting_leaves);
+                || (watchdog.has_passed_test.load(Relaxed) && !has_waiting_leaves);
             (last_checkpoint, last_applied) = (checkpoint, applied);
-            let is_waiting = waits
+            let is_waiting = watchdog
                 .has_unanswered_report
                 .fetch_and(!has_progress, Relaxed);
-            let mut complaint = *lock(&waits.complaint);
+            let mut complaint = *lock(&watchdog.complaint);
             if has_progress {
                 complaint.end();
             } else if has_waiting_leaves || is_waiting || map.has_waiting_node() {
@@ -139,19 +142,19 @@ impl<S: State> Replica<S> {
             let max_wait = (period + links.flushes.delay().min(STALL_LIMIT)) * WAIT_PERIODS;
             let leader = leader.filter(|leader| *leader != own_id);
             complaint.advance(interval, max_wait, (leader, term), map.deposed);
-            *lock(&waits.complaint) = complaint;
+            *lock(&watchdog.complaint) = complaint;
             let needs_test = complaint.waiting_since.is_some() && !has_waiting_leaves;
-            waits.needs_test.store(needs_test, Relaxed);
+            watchdog.needs_test.store(needs_test, Relaxed);
             let is_needed =
                 self.waited() >= period * 2 || leaderless_checks > CHECKS_PER_PERIOD * 2;
             self.inner.candidacy.set_needed(is_needed);
             // A node that has stopped cosigning may lack checkpoints for good.
             let (can_lead, is_late) = (receipts.can_lead(), self.waited() >= period / 2);
-            links.set_work(WorkReport {
+            links.set_work_status(WorkStatus {
                 is_waiting: (is_waiting && !has_progress)
                     || (has_waiting_leaves && is_late && can_lead),
                 accused: complaint.accused,
-                is_unfit: stalled_checks > CHECKS_PER_PERIOD || !can_lead,
+                cannot_lead: stalled_checks > CHECKS_PER_PERIOD || !can_lead,
             });
             sleep(interval).await;
         }
@@ -159,18 +162,18 @@ impl<S: State> Replica<S> {
 
     /// A test that has passed counts for one period, so that one node that always waits causes few entries.
     async fn run_tests(&self, receipts: &impl Receipts) {
-        let (waits, period) = (&self.inner.waits, self.inner.config.probe_period);
+        let (watchdog, period) = (&self.inner.watchdog, self.inner.config.probe_period);
         loop {
             sleep(period / CHECKS_PER_PERIOD).await;
-            if !waits.needs_test.load(Relaxed) {
+            if !watchdog.needs_test.load(Relaxed) {
                 continue;
             }
             let new_leader = self.until_leader_after(self.read_status(|status| status.term));
             let (testing, new_leader) = (pin!(receipts.test_leader()), pin!(new_leader));
             if let Either::Left((true, _)) = select(testing, new_leader).await {
-                waits.has_passed_test.store(true, Relaxed);
+                watchdog.has_passed_test.store(true, Relaxed);
                 sleep(period).await;
-                waits.has_passed_test.store(false, Relaxed);
+                watchdog.has_passed_test.store(false, Relaxed);
             }
         }
     }
