@@ -4,9 +4,9 @@ use ledger::Tables;
 
 use crate::answer::Answer;
 use crate::command::Act;
+use crate::failure::Failure;
 use crate::people::staff::Author;
 use crate::state::secret::SecretHash;
-use crate::stop::Failure;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Carries out one act, which came with `session`.

@@ -23,7 +23,7 @@ impl Answer {
     pub(crate) const DONE: Self = Self::Done { item: None };
 
     /// Success with the item that was created or taken.
-    pub(crate) const fn with(item: ItemId) -> Self {
+    pub(crate) const fn with_item(item: ItemId) -> Self {
         Self::Done { item: Some(item) }
     }
 }

@@ -4,11 +4,11 @@ use ledger::{Changes, Fault, Tables, View};
 
 use crate::answer::{Answer, Refusal};
 use crate::command::Command;
+use crate::failure::Failure;
 use crate::people::verify_proofs;
-use crate::signed::ChairRequest;
+use crate::signed_requests::ChairRequest;
 use crate::state::person::AdmissionRequest;
 use crate::state::rows::Rows;
-use crate::stop::Failure;
 
 /// Applies the JSON command in `bytes` to the state in `tables`. It uses the time of the last command that had one.
 ///
@@ -91,7 +91,7 @@ fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer
             rows.handle_request(request, &note)
         }
         Command::Chairs { note } => rows.apply_chair_list(&note),
-        Command::Forget { note } => rows.forget(&note),
+        Command::Forget { note } => rows.delete_personal_data(&note),
         Command::Scan { note } => rows.release_scan(&note),
         Command::Stored { image } => rows.mark_stored(&image),
         // [`apply`] handles this command before it gets here, because it creates its own rows.

@@ -20,10 +20,10 @@
 //! work/given/<number>    id of the item that a supervisor assigned to the person
 //! work/comment/<unit>    comments on the precinct
 //! work/sender/<address>  e-mail address from which a message became a report
-//! work/door/<code>       Door            work/image/<hash>  KnownImage
+//! work/door/<code>       AdmissionRequest work/image/<hash>  KnownImage
 //! work/scan/<unit>/<photograph>  Scan           work/scan-copy/<hash>  key of the scan's row
 //! work/chair/<unit>      Chair                  work/message/<number> SentMessage
-//! work/counts            Counts                 work/forgotten     Forgotten
+//! work/counts            Counts                 work/forgotten     Deletions
 //! work/proposal/<hash>   Proposal
 //! ```
 //! A row is JSON. Fields may be added, but an existing field never changes its meaning. The time comes from the
@@ -35,7 +35,8 @@ mod apply;
 mod calls;
 mod chairs;
 mod command;
-mod forget;
+mod deletion;
+mod failure;
 mod item_id;
 mod items;
 #[cfg(test)]
@@ -43,12 +44,11 @@ mod openapi;
 mod people;
 mod photos;
 mod proposals;
+mod queries;
 mod queue;
 pub mod readiness;
-mod signed;
+mod signed_requests;
 mod state;
-mod stop;
-mod view;
 mod views;
 
 pub use answer::{Answer, Refusal};
@@ -57,7 +57,7 @@ pub use calls::telephone_code::FoundCode;
 pub use chairs::messages::{Addressees, ChairMessage, MessageView, Messages, SentMessage};
 pub use chairs::phone_list::{CallOfChair, ChairContact, ChairList, ChairView, ListedChair};
 pub use command::{Act, Command, Contact, Mail, MailedImage, NewCall};
-pub use forget::Forget;
+pub use deletion::Forget;
 pub use item_id::ItemId;
 pub use items::comments::CommentView;
 pub use people::pin::is_trivial;
@@ -66,8 +66,12 @@ pub use people::proof::{
 };
 pub use photos::scans::{COPY_MEDIA_TYPES, Scan, ScanRelease, ScanState, ScanView, SignedCopy};
 pub use proposals::ProposalView;
+pub use queries::{
+    AdmissionRequestView, CallProgress, DecisionView, Headquarters, KeyStatus, QueueView,
+    StationView,
+};
 pub use queue::Queue;
-pub use signed::{
+pub use signed_requests::{
     CallQuestion, ChairRequest, ListedCard, ListedPerson, Signable, Staff, Wish, parse_signed_text,
     signed_text,
 };
@@ -76,13 +80,9 @@ pub use state::item::{
     Reading, Remark, RowMarks, Turn, TypedCells, Zoom,
 };
 pub use state::person::{Decision, Person, PersonNumber, Role, Session};
-pub use state::rows::{Forgotten, KnownImage};
+pub use state::rows::{Deletions, KnownImage};
 pub use state::secret::SecretHash;
 pub use state::security_key::{AddedKey, SecurityKey, Touch};
-pub use view::{
-    AdmissionRequestView, CallProgress, DecisionView, Headquarters, KeyStatus, QueueView,
-    StationView,
-};
 pub use views::card_holders::{CardHolder, CardHolders};
 pub use views::desk::{
     ChairsBoard, Desk, DeskRequest, ForgottenHere, Me, Offer, OfferedKey, SecurityKeyView,

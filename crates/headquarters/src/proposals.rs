@@ -9,12 +9,12 @@ use receipt::Leaf;
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::people::staff::Author;
-use crate::signed::has_signed;
+use crate::queries::Headquarters;
+use crate::signed_requests::has_signed;
 use crate::state::person::{Decision, PersonNumber, Role};
 use crate::state::rows::{RowKind, Rows};
-use crate::stop::Failure;
-use crate::view::Headquarters;
 
 /// Notes of publishers that wait for a second signature, by the hashes of their texts.
 pub(crate) const PROPOSALS: RowKind<Proposal> = RowKind::new("work/proposal/");
@@ -74,7 +74,7 @@ impl<T: Tables> Author<'_, '_, T> {
                 waiting_count = waiting_count.saturating_add(1);
             }
         }
-        let max = if self.rows.follows(RuleChange::ManyProposals)? {
+        let max = if self.rows.has_rule(RuleChange::ManyProposals)? {
             MAX_PROPOSALS
         } else {
             OLD_MAX_PROPOSALS

@@ -1,20 +1,20 @@
 //! The phone calls of caucus night: their order, their waiting times and the number of stations that they need.
 //!
 //! [`Queue`] decides the order. [`simulate`] simulates a night of calls with it, and [`Plan`] forecasts the waiting times
-//! before the night, when stations can still be added. [`Outstanding`] estimates when the last report arrives. This
+//! before the night, when stations can still be added. [`MissingReports`] estimates when the last report arrives. This
 //! crate has no clock. The caller passes all times, as the time since a fixed moment such as the opening of the lines.
 #![cfg_attr(not(test), no_std)]
 
 extern crate alloc;
 
-mod night;
-mod outstanding;
+mod missing_reports;
 mod plan;
 mod queue;
+mod simulation;
 mod staffing;
 
-pub use night::{Call, ServedCall, simulate};
-pub use outstanding::Outstanding;
+pub use missing_reports::MissingReports;
 pub use plan::{Forecast, Plan};
-pub use queue::{CallId, CallState, History, Lane, PlacedCall, Queue};
+pub use queue::{CallId, CallState, CallStatistics, Lane, Queue, SavedCall};
+pub use simulation::{Call, ServedCall, simulate};
 pub use staffing::Staffing;

@@ -4,8 +4,8 @@ use alloc::vec::Vec;
 use core::num::NonZeroU32;
 use core::time::Duration;
 
-use crate::night::{Call, ServedCall, simulate};
 use crate::queue::Lane;
+use crate::simulation::{Call, ServedCall, simulate};
 
 /// The most stations that a plan considers.
 const MAX_STATIONS: u32 = 10_000;

@@ -46,7 +46,7 @@ struct TakenCall {
 
 /// The state of a call, for restoring a queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct PlacedCall {
+pub struct SavedCall {
     /// Its id.
     pub id: CallId,
     /// The lane in which it waits or has waited.
@@ -61,7 +61,7 @@ pub struct PlacedCall {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CallState {
     /// It waits.
-    Waits {
+    Waiting {
         /// The earliest time at which it can be taken.
         not_before: Duration,
     },
@@ -74,7 +74,7 @@ pub enum CallState {
 
 /// Statistics over earlier calls, for restoring a queue.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct History {
+pub struct CallStatistics {
     /// How many calls were taken.
     pub turns: u32,
     /// How many calls of chairs have ended, and how long they took in total.
@@ -95,7 +95,7 @@ pub struct Queue {
 
 impl Queue {
     /// Restores a queue from its calls and statistics.
-    pub fn restore(calls: impl IntoIterator<Item = PlacedCall>, history: History) -> Self {
+    pub fn restore(calls: impl IntoIterator<Item = SavedCall>, history: CallStatistics) -> Self {
         let mut queue = Self {
             turns: history.turns,
             ..Self::default()
@@ -105,7 +105,7 @@ impl Queue {
         for call in calls {
             let (lane, position) = (call.lane, (call.requested_at, call.id));
             match call.state {
-                CallState::Waits { not_before } => queue.enqueue(lane, position, not_before),
+                CallState::Waiting { not_before } => queue.enqueue(lane, position, not_before),
                 CallState::Taken { since } => {
                     queue.taken.insert(call.id, TakenCall { lane, since });
                 }
@@ -119,7 +119,7 @@ impl Queue {
         if self.taken.contains_key(&call) {
             return;
         }
-        let requested_at = self.leave(call).unwrap_or(at);
+        let requested_at = self.remove(call).unwrap_or(at);
         self.enqueue(lane, (requested_at, call), at);
     }
 
@@ -134,7 +134,7 @@ impl Queue {
         let (lane, position) = lanes
             .into_iter()
             .find_map(|lane| Some((lane, self.lane(lane).first_due(at)?)))?;
-        self.leave(position.1);
+        self.remove(position.1);
         self.turns = self.turns.wrapping_add(1);
         let since = at;
         self.taken.insert(position.1, TakenCall { lane, since });
@@ -151,14 +151,14 @@ impl Queue {
     }
 
     /// Removes a waiting call. Returns the time of its first request.
-    pub fn leave(&mut self, call: CallId) -> Option<Duration> {
+    pub fn remove(&mut self, call: CallId) -> Option<Duration> {
         let (lane, position) = self.waiting.remove(&call)?;
         self.lane_mut(lane).calls.remove(&position);
         Some(position.0)
     }
 
     /// How many calls of the same lane come before this one.
-    pub fn ahead(&self, call: CallId) -> Option<usize> {
+    pub fn calls_ahead(&self, call: CallId) -> Option<usize> {
         let (lane, position) = *self.waiting.get(&call)?;
         Some(self.lane(lane).calls.range(..position).count())
     }
@@ -171,7 +171,7 @@ impl Queue {
             Lane::Chair => (&self.chairs, &self.others),
             Lane::Other => (&self.others, &self.chairs),
         };
-        let calls_ahead = u32::try_from(self.ahead(call)?).unwrap_or(u32::MAX);
+        let calls_ahead = u32::try_from(self.calls_ahead(call)?).unwrap_or(u32::MAX);
         // Of ten turns, nine go to chairs and one to another caller.
         let other_calls = match lane {
             Lane::Chair => calls_ahead / (TURN_CYCLE - 1),
@@ -264,17 +264,17 @@ mod tests {
 
     #[test]
     fn a_caller_who_is_called_back_keeps_the_place() {
-        let calls = [(0, 60), (1, 1)].map(|(number, not_before)| PlacedCall {
+        let calls = [(0, 60), (1, 1)].map(|(number, not_before)| SavedCall {
             id: CallId(number),
             lane: Lane::Chair,
             requested_at: at(number),
-            state: CallState::Waits {
+            state: CallState::Waiting {
                 not_before: at(not_before),
             },
         });
-        let (mut queue, first) = (Queue::restore(calls, History::default()), CallId(0));
+        let (mut queue, first) = (Queue::restore(calls, CallStatistics::default()), CallId(0));
         assert_eq!(queue.take(at(20)), Some(CallId(1)));
-        assert_eq!(queue.ahead(first), Some(0));
+        assert_eq!(queue.calls_ahead(first), Some(0));
         assert_eq!(queue.take(at(60)), Some(first));
     }
 
@@ -290,10 +290,10 @@ mod tests {
         assert_eq!(others, [CallId(100), CallId(101)]);
 
         let waits = CallId(130);
-        assert_eq!(queue.ahead(waits), Some(28));
+        assert_eq!(queue.calls_ahead(waits), Some(28));
         queue.request(waits, Lane::Chair, at(210));
         // Eighteen of the forty chairs were taken.
-        assert_eq!(queue.ahead(waits), Some(22));
+        assert_eq!(queue.calls_ahead(waits), Some(22));
     }
 
     /// A restored queue returns the same calls in the same order, and forecasts the same waits.
@@ -307,8 +307,8 @@ mod tests {
             };
             (number, lane)
         }));
-        let mut calls: Vec<PlacedCall> = (0..30)
-            .map(|number| PlacedCall {
+        let mut calls: Vec<SavedCall> = (0..30)
+            .map(|number| SavedCall {
                 id: CallId(number),
                 lane: if number % 3 == 0 {
                     Lane::Other
@@ -316,7 +316,7 @@ mod tests {
                     Lane::Chair
                 },
                 requested_at: at(number),
-                state: CallState::Waits {
+                state: CallState::Waiting {
                     not_before: at(number),
                 },
             })
@@ -326,9 +326,9 @@ mod tests {
             let call = calls.iter_mut().find(|call| call.id == id).unwrap();
             call.state = CallState::Taken { since: at(50) };
         }
-        let history = History {
+        let history = CallStatistics {
             turns: 12,
-            ..History::default()
+            ..CallStatistics::default()
         };
         let mut after = Queue::restore(calls, history);
         let last = CallId(29);
@@ -346,9 +346,9 @@ mod tests {
     #[test]
     fn a_caller_who_hangs_up_is_not_called() {
         let mut queue = queue([(0, Lane::Chair), (1, Lane::Chair)]);
-        assert_eq!(queue.leave(CallId(0)), Some(at(0)));
+        assert_eq!(queue.remove(CallId(0)), Some(at(0)));
         assert_eq!(queue.take(at(5)), Some(CallId(1)));
-        assert_eq!(queue.leave(CallId(1)), None);
+        assert_eq!(queue.remove(CallId(1)), None);
         queue.finish(CallId(1), at(6));
         assert_eq!(queue.take(at(7)), None);
     }

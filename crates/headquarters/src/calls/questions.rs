@@ -6,14 +6,14 @@ use std::collections::BTreeMap;
 use ledger::{Fault, RuleChange, RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::item_id::ItemId;
 use crate::items::lifecycle::add_remark;
-use crate::items::work::check_cells;
+use crate::items::processing::check_cells;
 use crate::people::staff::Author;
 use crate::queue::Queue;
 use crate::state::item::{Caller, Ending, ILLEGIBLE, Item, ItemContent, Question, Remark};
 use crate::state::rows::{ENDED_ITEMS, Rows};
-use crate::stop::Failure;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Adds a question to the call that the chair waits for, or to a new one.
@@ -24,10 +24,10 @@ impl<T: Tables> Author<'_, '_, T> {
         cells: Vec<String>,
         waits: bool,
     ) -> Result<Answer, Failure> {
-        let mut item = self.held_item(id)?;
+        let mut item = self.own_item(id)?;
         let unit = item.unit.clone();
         let unit = unit.ok_or_else(|| Refusal::malformed("set the precinct first"))?;
-        let waits = waits && self.rows.follows(RuleChange::SettledReadings)?;
+        let waits = waits && self.rows.has_rule(RuleChange::SettledReadings)?;
         let empty_cells = cells.iter().map(|cell| (cell.clone(), String::new()));
         check_cells(&empty_cells.collect())?;
         let open_call = self.rows.open_call_of(&unit)?.filter(|call| call.id != id);
@@ -40,7 +40,7 @@ impl<T: Tables> Author<'_, '_, T> {
         }
         let is_review_question = waits
             && item.queue() == Queue::Review
-            && self.rows.follows(RuleLevel::TASKS_FOLLOW_LOG)?;
+            && self.rows.has_rule(RuleLevel::TASKS_FOLLOW_LOG)?;
         item.questioned_report = is_review_question.then_some(self.rows.current_report(&item)?);
         // A new report does not answer a question about a photograph.
         let has_photo_question = call.questioned_report.is_none()
@@ -49,14 +49,14 @@ impl<T: Tables> Author<'_, '_, T> {
         add_remark(&mut call, Some(self.person.number), question)?;
         if let Some(question_remark) = call.remarks.last_mut() {
             question_remark.is_question = true;
-            question_remark.asks = waits.then_some(Question { about: id, cells });
+            question_remark.question = waits.then_some(Question { about: id, cells });
         }
         self.rows.put_item(&call);
         if waits {
             item.waits_for = Some(call.id);
             self.rows.requeue(item)?;
         }
-        Ok(Answer::with(call.id))
+        Ok(Answer::with_item(call.id))
     }
 
     /// Passes the chair's answer to the item that waits for it. It fills in the illegible figures of the sheet's
@@ -69,9 +69,13 @@ impl<T: Tables> Author<'_, '_, T> {
         answer_text: &str,
     ) -> Result<Answer, Failure> {
         self.rows.require_rule(RuleChange::SettledReadings)?;
-        let mut call = self.held_item(id)?;
+        let mut call = self.own_item(id)?;
         check_cells(&figures)?;
-        let is_about_item = |it: &Remark| it.asks.as_ref().is_some_and(|asks| asks.about == about);
+        let is_about_item = |it: &Remark| {
+            it.question
+                .as_ref()
+                .is_some_and(|asked| asked.about == about)
+        };
         if !call.remarks.iter().any(is_about_item) {
             return Err(Refusal::NoItem.into());
         }
@@ -93,8 +97,8 @@ impl<T: Tables> Author<'_, '_, T> {
             self.rows.put_item(&item);
         }
         // The call stays open if she has questions of her own.
-        let is_finished = call.only_asks
-            && call.asked.is_empty()
+        let is_finished = call.is_only_questions
+            && call.chair_questions.is_empty()
             && !call.remarks.iter().any(|remark| remark.is_question);
         self.rows.put_item(&call);
         if is_finished {
@@ -107,15 +111,15 @@ impl<T: Tables> Author<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// Creates a call for a question. A call that consists only of questions gets the phone number of the chair's last
     /// call.
-    fn question_call(&mut self, unit: String, only_asks: bool) -> Result<Item, Fault> {
-        let calls = if only_asks {
+    fn question_call(&mut self, unit: String, is_only_questions: bool) -> Result<Item, Fault> {
+        let calls = if is_only_questions {
             self.all(ENDED_ITEMS)?
         } else {
             Vec::new()
         };
         let last_contact = calls.into_iter().rev().find_map(|item| {
             let is_same_chair = item.is_chair_call() && item.unit.as_ref() == Some(&unit);
-            let ItemContent::Call { phone, caller, .. } = item.matter else {
+            let ItemContent::Call { phone, caller, .. } = item.content else {
                 return None;
             };
             (is_same_chair && !phone.is_empty()).then_some((phone, caller))
@@ -123,7 +127,7 @@ impl<T: Tables> Rows<'_, T> {
         let (phone, caller) = last_contact.unwrap_or_default();
         let content = ItemContent::call(phone, caller, Caller::Chair);
         let mut call = self.new_item(content, Some(unit))?;
-        call.only_asks = only_asks;
+        call.is_only_questions = is_only_questions;
         Ok(call)
     }
 }

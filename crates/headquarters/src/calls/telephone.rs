@@ -6,11 +6,11 @@ use receipt::VoucherCode;
 
 use crate::answer::{Answer, Refusal};
 use crate::command::Contact;
+use crate::failure::Failure;
 use crate::item_id::ItemId;
 use crate::items::lifecycle::add_remark;
 use crate::people::staff::{Author, check_line};
 use crate::state::item::{Caller, Ending, Item, ItemContent};
-use crate::stop::Failure;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Creates a call for the person who is on the author's telephone now.
@@ -31,7 +31,7 @@ impl<T: Tables> Author<'_, '_, T> {
         code: &str,
     ) -> Result<Answer, Failure> {
         self.require_separate_entries()?;
-        let mut item = self.held_item(id)?;
+        let mut item = self.own_item(id)?;
         let unit = self.rows.known_unit(unit)?;
         let code = VoucherCode::parse(code)
             .map_err(|error| Refusal::malformed(format!("ask for the code again: {error}")))?;
@@ -53,41 +53,41 @@ impl<T: Tables> Author<'_, '_, T> {
             item.unit = Some(unit);
         }
         item.voucher = Some(code.to_string());
-        let ItemContent::Call { lane, .. } = &mut item.matter else {
+        let ItemContent::Call { lane, .. } = &mut item.content else {
             return Err(Refusal::malformed("this is not a call").into());
         };
         *lane = Caller::Chair;
         self.rows.put_item(&item);
-        Ok(Answer::with(item.id))
+        Ok(Answer::with_item(item.id))
     }
 
     /// Records the caller's name and number.
     pub(crate) fn set_contact(&mut self, id: ItemId, contact: Contact) -> Result<Answer, Failure> {
         self.require_separate_entries()?;
-        let mut item = self.held_item(id)?;
-        let ItemContent::Call { phone, caller, .. } = &mut item.matter else {
+        let mut item = self.own_item(id)?;
+        let ItemContent::Call { phone, caller, .. } = &mut item.content else {
             return Err(Refusal::malformed("this is not a call").into());
         };
         (*phone, *caller) = (check_line(contact.phone)?, check_line(contact.caller)?);
         self.rows.put_item(&item);
-        Ok(Answer::with(id))
+        Ok(Answer::with_item(id))
     }
 
     /// Adds a note for the next person who works on the item.
     pub(crate) fn add_note(&mut self, id: ItemId, text: &str) -> Result<Answer, Failure> {
         self.require_separate_entries()?;
-        let mut item = self.held_item(id)?;
+        let mut item = self.own_item(id)?;
         add_remark(&mut item, Some(self.person.number), text)?;
         if let Some(new_remark) = item.remarks.last_mut() {
             new_remark.at = Some(self.rows.now);
         }
         self.rows.put_item(&item);
-        Ok(Answer::with(id))
+        Ok(Answer::with_item(id))
     }
 
     /// Refuses the act until all nodes support it.
     fn require_separate_entries(&self) -> Result<(), Failure> {
-        if self.rows.follows(RuleChange::SeparateEntries)? {
+        if self.rows.has_rule(RuleChange::SeparateEntries)? {
             return Ok(());
         }
         let what = "this works once every node has been upgraded; put the call into the queue";
@@ -110,7 +110,7 @@ impl<T: Tables> Author<'_, '_, T> {
                 caller: old_caller,
                 ..
             },
-        ) = (&new_call.matter, &mut queued_call.matter)
+        ) = (&new_call.content, &mut queued_call.content)
         {
             if !phone.is_empty() {
                 old_phone.clone_from(phone);

@@ -8,7 +8,7 @@ use receipt::VoucherCode;
 use serde::{Deserialize, Serialize};
 
 use crate::answer::Refusal;
-use crate::view::Headquarters;
+use crate::queries::Headquarters;
 
 /// How many pairs of a unit and a code one search may compare. This takes about 50 ms.
 const MAX_COMPARISONS: usize = 1 << 17;

@@ -17,13 +17,13 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
 use crate::chairs::phone_list::CHAIRS;
+use crate::failure::Failure;
 use crate::people::staff::Author;
-use crate::signed::{Signable, parse};
+use crate::queries::Headquarters;
+use crate::signed_requests::{Signable, parse_note};
 use crate::state::item::{Ending, Item, ItemContent};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::{RowKind, Rows};
-use crate::stop::Failure;
-use crate::view::Headquarters;
 
 /// Messages to chairs, by their numbers.
 pub(crate) const MESSAGES: RowKind<SentMessage> = RowKind::new("work/message/");
@@ -142,7 +142,7 @@ impl<T: Tables> Headquarters<'_, T> {
     pub fn sent_to_many(&self) -> Result<Vec<MessageView>, Fault> {
         let mut views = Vec::new();
         for sent in self.rows.all(MESSAGES)?.into_iter().rev() {
-            let Some((_, message)) = parse::<ChairMessage>(&sent.note) else {
+            let Some((_, message)) = parse_note::<ChairMessage>(&sent.note) else {
                 continue;
             };
             if matches!(message.to, Addressees::Unit(_)) {
@@ -174,9 +174,9 @@ impl<T: Tables> Author<'_, '_, T> {
         self.rows.require_rule(RuleChange::Chairs)?;
         let (message, key) = self.signed_message(&note)?;
         check_message(&message.text)?;
-        let held_item = self.rows.current_item(self.person.number)?;
+        let own_item = self.rows.current_item(self.person.number)?;
         let answered_item = match &message.to {
-            Addressees::Unit(unit) => held_item.filter(|item| item.unit.as_ref() == Some(unit)),
+            Addressees::Unit(unit) => own_item.filter(|item| item.unit.as_ref() == Some(unit)),
             Addressees::All | Addressees::County(_) | Addressees::NotReported => None,
         };
         if answered_item.is_none() {
@@ -224,15 +224,15 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Ends the questions of a chair. Her call stays open if she wants to be called or headquarters has a question to
     /// her.
     fn close_questions(&mut self, mut item: Item) -> Result<Answer, Failure> {
-        let has_only_questions = !item.asked.is_empty()
-            && matches!(&item.matter, ItemContent::Call { phone, .. } if phone.is_empty())
+        let has_only_questions = !item.chair_questions.is_empty()
+            && matches!(&item.content, ItemContent::Call { phone, .. } if phone.is_empty())
             && !item.remarks.iter().any(|remark| remark.is_question);
-        item.asked.clear();
+        item.chair_questions.clear();
         self.rows.put_item(&item);
         if has_only_questions {
             self.end(item.id, &Ending::Settled)
         } else {
-            Ok(Answer::with(item.id))
+            Ok(Answer::with_item(item.id))
         }
     }
 }
@@ -243,12 +243,12 @@ impl<T: Tables> Rows<'_, T> {
         self.require_rule(RuleChange::Chairs)?;
         check_message(&question)?;
         let mut item = self.call_to_chair(unit)?;
-        if item.asked.len() >= MAX_QUESTIONS {
+        if item.chair_questions.len() >= MAX_QUESTIONS {
             let what =
                 "headquarters has not answered your other questions yet; ask to be called instead";
             return Err(Refusal::malformed(what).into());
         }
-        item.asked.push(question);
+        item.chair_questions.push(question);
         self.put_item(&item);
         Ok(item)
     }

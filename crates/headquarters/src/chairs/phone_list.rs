@@ -12,12 +12,12 @@ use ledger::{Fault, RuleChange, RuleLevel, Tables};
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::people::staff::{Author, check_line};
-use crate::signed::Signable;
+use crate::signed_requests::Signable;
 use crate::state::item::{Caller, Item, ItemContent};
 use crate::state::person::Role;
 use crate::state::rows::{RowKind, Rows};
-use crate::stop::Failure;
 
 /// The phone numbers and progress of chairs, by precinct.
 pub(crate) const CHAIRS: RowKind<Chair> = RowKind::new("work/chair/");
@@ -195,7 +195,7 @@ impl<T: Tables> Rows<'_, T> {
         let mut chair = old_chair.clone();
         let now = self.now;
         chair.opened.get_or_insert(now);
-        if self.follows(RuleLevel::TASKS_FOLLOW_LOG)? {
+        if self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
             chair.last_opened = Some(now);
         }
         if practised {

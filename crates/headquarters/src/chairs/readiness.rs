@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use ledger::{Fault, Tables};
 
 use crate::chairs::phone_list::{CallOfChair, ChairView};
+use crate::queries::Headquarters;
 use crate::queue::Queue;
 use crate::state::item::Item;
-use crate::view::Headquarters;
 
 impl<T: Tables> Headquarters<'_, T> {
     /// Every precinct with its chair, in the order of their ids.

@@ -7,15 +7,15 @@ use receipt::VoucherCode;
 
 use crate::answer::{Answer, Refusal};
 use crate::command::{Mail, MailedImage, NewCall};
+use crate::failure::Failure;
 use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
 use crate::people::staff::{Author, check_line};
 use crate::photos::limits;
 use crate::queue::Queue;
-use crate::signed::{ChairRequest, Wish};
+use crate::signed_requests::{ChairRequest, Wish};
 use crate::state::item::{Caller, DisplaySettings, Ending, Image, Item, ItemContent, Message};
 use crate::state::person::Role;
 use crate::state::rows::{IMAGES, KnownImage, Rows, SOURCES};
-use crate::stop::Failure;
 
 /// The largest accepted image, in bytes. Pages and the mailbox's program shrink larger ones.
 const MAX_IMAGE_BYTES: u64 = 12 << 20;
@@ -47,14 +47,14 @@ impl<T: Tables> Author<'_, '_, T> {
         };
         add_remark(&mut item, Some(self.person.number), "put in by telephone")?;
         self.rows.put_item(&item);
-        Ok(Answer::with(item.id))
+        Ok(Answer::with_item(item.id))
     }
 
     /// Adds a message as an item. If the message is fetched again, it does not become a second item.
     pub(crate) fn add_mail(&mut self, mail: Mail) -> Result<Answer, Failure> {
         self.require_role(Role::Mailbox)?;
         if let Some(item) = self.rows.get(SOURCES, &mail.hash)? {
-            return Ok(Answer::with(item));
+            return Ok(Answer::with_item(item));
         }
         if mail.text.len() > MAX_TEXT_BYTES {
             return Err(Refusal::malformed("the text is too long").into());
@@ -68,13 +68,13 @@ impl<T: Tables> Author<'_, '_, T> {
         let unit_guess = mail.unit.map(|unit| self.rows.known_unit(&unit));
         let unit = Failure::split_refusal(unit_guess.transpose())?.unwrap_or_default();
         let unit = unit.map(|unit| unit.to_string());
-        let mut item = self.rows.new_photo(Some(message), mail.images, unit)?;
+        let mut item = self.rows.new_photo_item(Some(message), mail.images, unit)?;
         for text in &mail.remarks {
             add_remark(&mut item, None, text)?;
         }
         self.rows.put_item(&item);
         self.rows.put(SOURCES, &mail.hash, &item.id);
-        Ok(Answer::with(item.id))
+        Ok(Answer::with_item(item.id))
     }
 }
 
@@ -99,14 +99,14 @@ impl<T: Tables> Rows<'_, T> {
         };
         let source = b64::encode_hash(&sha256(source.as_bytes()));
         if let Some(item) = self.get(SOURCES, &source)? {
-            return Ok(Answer::with(item));
+            return Ok(Answer::with_item(item));
         }
         let unit = request.unit;
         let item = match request.wish {
             Wish::Call { phone, caller } => self.put_chair_call(unit, phone, caller)?.id,
             Wish::NoCall => {
                 // A call stays open if somebody has already taken down its figures.
-                let keeps_readings = self.follows(RuleChange::SeparateEntries)?;
+                let keeps_readings = self.has_rule(RuleChange::SeparateEntries)?;
                 let idle_call = self.open_call_of(&unit)?.filter(|item| {
                     item.holder.is_none() && (!keeps_readings || item.readings.is_empty())
                 });
@@ -117,14 +117,14 @@ impl<T: Tables> Rows<'_, T> {
                 self.close(item, None, Ending::Settled);
                 id
             }
-            Wish::Photo { images } => self.new_photo(None, images, Some(unit))?.id,
+            Wish::Photo { images } => self.new_photo_item(None, images, Some(unit))?.id,
             Wish::Answer { question } => self.add_question(unit, question)?.id,
             Wish::Progress { practised, read } => {
                 return self.record_progress(&unit, practised, read);
             }
         };
         self.put(SOURCES, &source, &item);
-        Ok(Answer::with(item))
+        Ok(Answer::with_item(item))
     }
 
     /// Creates or updates a chair's call. If she asks again, she keeps her place.
@@ -137,9 +137,9 @@ impl<T: Tables> Rows<'_, T> {
         let content = ItemContent::call(check_line(phone)?, check_line(caller)?, Caller::Chair);
         match self.open_call_of(&unit)? {
             Some(mut item) => {
-                item.matter = content;
+                item.content = content;
                 // She now wants to be called herself, so the call must not end with the last answer.
-                item.only_asks = false;
+                item.is_only_questions = false;
                 self.put_item(&item);
                 Ok(item)
             }
@@ -147,7 +147,7 @@ impl<T: Tables> Rows<'_, T> {
         }
     }
 
-    fn new_photo(
+    fn new_photo_item(
         &mut self,
         mail: Option<Message>,
         images: Vec<MailedImage>,
@@ -157,7 +157,7 @@ impl<T: Tables> Rows<'_, T> {
             let what = format!("more than {MAX_IMAGES} images");
             return Err(Refusal::malformed(what).into());
         }
-        let from = if self.follows(RuleChange::PhotographLimits)? {
+        let from = if self.has_rule(RuleChange::PhotographLimits)? {
             let from = limits::quota_owner(mail.as_ref(), unit.as_deref());
             self.check_quotas(&from, &images)?;
             Some(from)
@@ -203,7 +203,7 @@ impl<T: Tables> Rows<'_, T> {
         known.stored = true;
         self.put_image(&known);
         for mut item in self.open_items_in(Queue::Photos)? {
-            let ItemContent::Photo { images, .. } = &mut item.matter else {
+            let ItemContent::Photo { images, .. } = &mut item.content else {
                 continue;
             };
             let mut has_image = false;

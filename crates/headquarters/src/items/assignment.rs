@@ -7,6 +7,7 @@ use hotline::CallId;
 use ledger::{Fault, RuleChange, Tables};
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::item_id::ItemId;
 use crate::people::staff::Author;
 use crate::queue::Queue;
@@ -14,33 +15,32 @@ use crate::state::call_order;
 use crate::state::item::{End, Ending, Holder, Item, ItemContent};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::{Rows, SESSIONS};
-use crate::stop::Failure;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Gives the author the next item of a queue. An author who already works on an item gets that one.
     pub(crate) fn take_next(&mut self, queue: Option<Queue>) -> Result<Answer, Failure> {
         let author = &self.person;
         if let Some(current) = self.rows.current_item(author.number)? {
-            return Ok(Answer::with(current.id));
+            return Ok(Answer::with_item(current.id));
         }
-        if let Some(mut reserved_item) = self.rows.given_to(author.number)? {
+        if let Some(mut reserved_item) = self.rows.reserved_item(author.number)? {
             return self.take(&mut reserved_item);
         }
         let items = self.rows.close_answered()?;
-        let queue = queue.unwrap_or_else(|| author.serves());
+        let queue = queue.unwrap_or_else(|| author.assigned_queue());
         let (now, present) = (self.rows.now, self.rows.present_people()?);
-        let has_separate_entries = self.rows.follows(RuleChange::SeparateEntries)?;
-        let has_settled_readings = self.rows.follows(RuleChange::SettledReadings)?;
+        let has_separate_entries = self.rows.has_rule(RuleChange::SeparateEntries)?;
+        let has_settled_readings = self.rows.has_rule(RuleChange::SettledReadings)?;
         let may_take_from = |owner| owner == author.number || !present.contains(&owner);
         let can_take = |item: &Item| item.can_be_taken_by(author.number, &present);
         let is_eligible = |item: &&Item| {
             item.queue() == queue
                 && !item.is_being_worked_on(&present)
                 && item.not_before <= now
-                && item.is_whole()
+                && item.has_all_images()
                 && item.reserved_for(now).is_none_or(may_take_from)
                 && (!item.for_supervisor || author.role == Role::Supervisor)
-                && match item.matter {
+                && match item.content {
                     ItemContent::Call { .. } if has_separate_entries => can_take(item),
                     ItemContent::Photo { .. } | ItemContent::Review { .. }
                         if has_settled_readings =>
@@ -55,8 +55,8 @@ impl<T: Tables> Author<'_, '_, T> {
         };
         let next_id = match queue {
             Queue::Calls => {
-                let is_listener = |item: &&Item| matches!(item.matter, ItemContent::Listen { .. });
-                let prefers_signing = self.rows.follows(RuleChange::SignaturesFirst)?;
+                let is_listener = |item: &&Item| matches!(item.content, ItemContent::Listen { .. });
+                let prefers_signing = self.rows.has_rule(RuleChange::SignaturesFirst)?;
                 let needs_signature =
                     |item: &&Item| prefers_signing && item.reading_of(author.number).is_some();
                 let eligible = || items.iter().filter(is_eligible);
@@ -86,7 +86,7 @@ impl<T: Tables> Author<'_, '_, T> {
             person: self.person.number,
             since: self.rows.now,
         };
-        item.given = None;
+        item.reservation = None;
         self.rows.set_holder(item, holder);
         // By taking an item, the person has acknowledged the move to another queue.
         if let Some(mut person) = self.rows.person(holder.person)?
@@ -94,7 +94,7 @@ impl<T: Tables> Author<'_, '_, T> {
         {
             self.rows.put_person(&person);
         }
-        Ok(Answer::with(item.id))
+        Ok(Answer::with_item(item.id))
     }
 
     /// Takes a unit that is under review in the ledger, so that two people don't review the same one.
@@ -109,13 +109,13 @@ impl<T: Tables> Author<'_, '_, T> {
             item
         } else {
             let (note, images) = (None, Vec::new());
-            let matter = ItemContent::Review { note, images };
-            self.rows.new_item(matter, Some(unit))?
+            let content = ItemContent::Review { note, images };
+            self.rows.new_item(content, Some(unit))?
         };
         if let Some(other) = item.worker(&present).filter(|worker| *worker != me) {
             return Err(self.rows.taken_refusal(other)?.into());
         }
-        if let ItemContent::Review { images, .. } = &mut item.matter {
+        if let ItemContent::Review { images, .. } = &mut item.content {
             *images = self.rows.evidence_of(&id)?;
         }
         self.rows.release_item(me)?;
@@ -125,7 +125,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Reopens an item for the person who has just ended it or left it for others.
     pub(crate) fn reopen(&mut self, id: ItemId) -> Result<Answer, Failure> {
         let me = self.person.number;
-        if self.rows.follows(RuleChange::SeparateEntries)?
+        if self.rows.has_rule(RuleChange::SeparateEntries)?
             && let Some(item) = self.rows.open_item(id)?
         {
             return self.take_back(item);
@@ -140,9 +140,9 @@ impl<T: Tables> Author<'_, '_, T> {
             Some(_) | None => return Err(Refusal::NotYours.into()),
         };
         let mut counts = self.rows.counts()?;
-        if let Some(totals) = counts.totals_for(&item.matter) {
+        if let Some(totals) = counts.totals_for(&item.content) {
             totals.items = totals.items.saturating_sub(1);
-            totals.held_ms = totals.held_ms.saturating_sub(item.time_worked(ended_at));
+            totals.worked_ms = totals.worked_ms.saturating_sub(item.time_worked(ended_at));
         }
         self.rows.put_counts(&counts);
         self.rows.release_item(me)?;
@@ -182,10 +182,10 @@ impl<T: Tables> Rows<'_, T> {
         &self,
         items: impl Iterator<Item = &'i Item>,
     ) -> Result<Option<ItemId>, Fault> {
-        let prefers_known = self.follows(RuleChange::PhotographLimits)?;
+        let prefers_known = self.has_rule(RuleChange::PhotographLimits)?;
         let mut oldest = None;
         for item in items {
-            let ItemContent::Photo { mail, .. } = &item.matter else {
+            let ItemContent::Photo { mail, .. } = &item.content else {
                 continue;
             };
             if !prefers_known || self.knows_sender_of(mail.as_ref())? {
@@ -227,12 +227,12 @@ impl<T: Tables> Rows<'_, T> {
     /// Puts an item back into its queue, where it has kept its place. The next person who takes a call continues with
     /// what was typed. If somebody listens to the call, that person's item ends.
     pub(crate) fn requeue(&mut self, mut item: Item) -> Result<(), Failure> {
-        let keeps_readings = self.follows(RuleChange::SeparateEntries)?;
+        let keeps_readings = self.has_rule(RuleChange::SeparateEntries)?;
         let holder = item.holder.take();
         if keeps_readings {
             item.left_by = holder.map(|holder| holder.person);
         }
-        if let ItemContent::Call { .. } = item.matter {
+        if let ItemContent::Call { .. } = item.content {
             if !keeps_readings {
                 item.readings.clear();
             }

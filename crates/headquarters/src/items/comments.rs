@@ -7,11 +7,11 @@ use ledger::{Fault, RuleChange, Tables};
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::people::staff::Author;
+use crate::queries::Headquarters;
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::RowKind;
-use crate::stop::Failure;
-use crate::view::Headquarters;
 
 /// The comments on a precinct.
 pub(crate) const COMMENTS: RowKind<Vec<Comment>> = RowKind::new("work/comment/");

@@ -4,20 +4,20 @@ use caucus::UnitId;
 use ledger::{Fault, Tables};
 
 use crate::answer::Refusal;
+use crate::failure::Failure;
 use crate::item_id::ItemId;
 use crate::people::staff::Author;
 use crate::queue::Queue;
 use crate::state::item::{End, Ending, Item, ItemContent, Remark};
 use crate::state::person::PersonNumber;
 use crate::state::rows::Rows;
-use crate::stop::Failure;
 
 /// The longest remark, question or note.
 pub(crate) const MAX_TEXT_BYTES: usize = 8_192;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Returns the item if the author works on it.
-    pub(crate) fn held_item(&self, id: ItemId) -> Result<Item, Failure> {
+    pub(crate) fn own_item(&self, id: ItemId) -> Result<Item, Failure> {
         let item = self.rows.open_item(id)?.ok_or(Refusal::NoItem)?;
         match item.holder {
             Some(holder) if holder.person == self.person.number => Ok(item),
@@ -81,7 +81,7 @@ pub(crate) fn add_remark(
         text: text.to_owned(),
         is_question: false,
         at: None,
-        asks: None,
+        question: None,
     });
     Ok(())
 }

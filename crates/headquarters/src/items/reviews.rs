@@ -11,20 +11,20 @@ use note::b64;
 use receipt::Leaf;
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::item_id::ItemId;
 use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
 use crate::people::staff::Author;
+use crate::queries::to_u64;
 use crate::queue::Queue;
 use crate::state::item::{DisplaySettings, Image, Item, ItemContent, Reading};
 use crate::state::rows::{IMAGES, Rows};
-use crate::stop::Failure;
-use crate::view::to_u64;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Leaves a review with its first signature to a second reviewer.
     pub(crate) fn countersign(&mut self, id: ItemId, note: String) -> Result<Answer, Failure> {
-        let mut item = self.held_item(id)?;
-        let ItemContent::Review { note: signed, .. } = &mut item.matter else {
+        let mut item = self.own_item(id)?;
+        let ItemContent::Review { note: signed, .. } = &mut item.content else {
             return Err(Refusal::malformed("this is not a review").into());
         };
         if note.len() > MAX_TEXT_BYTES {
@@ -46,8 +46,8 @@ impl<T: Tables> Author<'_, '_, T> {
     /// including these two.
     pub(crate) fn disagree(&mut self, id: ItemId, why: &str) -> Result<Answer, Failure> {
         self.rows.require_rule(RuleChange::SettledReadings)?;
-        let mut item = self.held_item(id)?;
-        let decision = match &mut item.matter {
+        let mut item = self.own_item(id)?;
+        let decision = match &mut item.content {
             ItemContent::Review { note, .. } => note.take(),
             ItemContent::Call { .. } | ItemContent::Listen { .. } | ItemContent::Photo { .. } => {
                 None
@@ -67,7 +67,7 @@ impl<T: Tables> Rows<'_, T> {
     /// The largest unit that waits for reviewers and has no item yet. Units that a reviewer has left undecided come last.
     pub(crate) fn next_unit_to_review(&self, items: &[Item]) -> Result<Option<String>, Fault> {
         let (with_item, uncounted) = (units_in_review(items), self.ledger().uncounted_units()?);
-        let takes_disputes = self.follows(RuleLevel::TASKS_FOLLOW_LOG)?;
+        let takes_disputes = self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)?;
         let waiting_units = self.ledger().open_questions()?.into_iter().filter(|open| {
             let is_disputed = takes_disputes && open.disputes > 0;
             (open.standing == Standing::Held || is_disputed || uncounted.contains(&open.unit.id))
@@ -84,13 +84,13 @@ impl<T: Tables> Rows<'_, T> {
 
     /// How many units wait for reviewers and have no item yet.
     pub(crate) fn unassigned_reviews(&self, items: &[Item]) -> Result<u64, Fault> {
-        if !self.follows(RuleChange::SettledReadings)? {
+        if !self.has_rule(RuleChange::SettledReadings)? {
             return Ok(0);
         }
         let ledger = self.ledger();
         let with_item = units_in_review(items);
         let mut other_units = BTreeSet::from_iter(ledger.uncounted_units()?);
-        if self.follows(RuleLevel::TASKS_FOLLOW_LOG)? {
+        if self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
             let disputed = self.disputed_units()?.into_iter();
             let disputed = disputed.filter(|open| open.standing != Standing::Held);
             other_units.extend(disputed.map(|open| open.unit.id));

@@ -3,13 +3,13 @@
 use ledger::{RuleChange, Tables};
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::item_id::ItemId;
 use crate::people::staff::Author;
 use crate::queue::Queue;
 use crate::state::item::{Holder, Item};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::PEOPLE;
-use crate::stop::Failure;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Takes a waiting item, even if it is reserved for somebody. The item that the supervisor worked on goes back to
@@ -21,7 +21,7 @@ impl<T: Tables> Author<'_, '_, T> {
             self.rows.release_item(me)?;
             self.take(&mut item)?;
         }
-        Ok(Answer::with(id))
+        Ok(Answer::with_item(id))
     }
 
     /// Reserves a waiting item for a person, who gets it next.
@@ -52,14 +52,14 @@ impl<T: Tables> Author<'_, '_, T> {
         queue: Queue,
     ) -> Result<Answer, Failure> {
         self.require_role(Role::Supervisor)?;
-        let should_notify = self.rows.follows(RuleChange::Supervision)?;
+        let should_notify = self.rows.has_rule(RuleChange::Supervision)?;
         // A supervisor who moves one person sees whom, so the check is only for several people.
         if should_notify && people.len() > 1 {
             self.check_queues_staffed(people, queue)?;
         }
         for person in people {
             let mut person = self.rows.person(*person)?.ok_or(Refusal::UnknownCard)?;
-            if should_notify && person.serves() != queue {
+            if should_notify && person.assigned_queue() != queue {
                 person.sent = Some(self.decision_now());
             }
             person.queue = Some(queue);
@@ -78,7 +78,10 @@ impl<T: Tables> Author<'_, '_, T> {
                 && matches!(person.role, Role::Operator | Role::Reviewer)
         });
         for queue in Queue::ALL.into_iter().filter(|queue| *queue != target) {
-            let mut in_queue = staff.iter().filter(|it| it.serves() == queue).peekable();
+            let mut in_queue = staff
+                .iter()
+                .filter(|it| it.assigned_queue() == queue)
+                .peekable();
             if in_queue.peek().is_some() && in_queue.all(|person| movers.contains(&person.number)) {
                 return Err(Refusal::EmptiesQueue { queue }.into());
             }

@@ -3,12 +3,12 @@
 use ledger::{RuleChange, Tables};
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::people::pin;
 use crate::people::staff::{Author, FIRST_CARDLESS, check_line, check_printable, parse_key};
 use crate::state::person::{AdmissionRequest, Person, PersonNumber, Role};
 use crate::state::rows::{ADMISSION_REQUESTS, CARD_KEYS, PEOPLE, Rows};
 use crate::state::secret::SecretHash;
-use crate::stop::Failure;
 
 /// Most desks that may wait at the same time. This is enough for a whole second site.
 const MAX_WAITING_DESKS: usize = 100;
@@ -30,7 +30,7 @@ impl<T: Tables> Author<'_, '_, T> {
             self.rows.require_rule(RuleChange::Publishers)?;
         }
         let mut request = self.rows.get(ADMISSION_REQUESTS, code)?;
-        let is_guarded = self.rows.follows(RuleChange::GuardedDesks)?;
+        let is_guarded = self.rows.has_rule(RuleChange::GuardedDesks)?;
         if is_guarded {
             self.require_fresh_sign_in()?;
             if !matches!(role, Role::Operator | Role::Reviewer) {
@@ -90,7 +90,7 @@ impl<T: Tables> Author<'_, '_, T> {
     pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<Answer, Failure> {
         self.require_role(Role::Supervisor)?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
-        if self.rows.follows(RuleChange::GuardedDesks)? {
+        if self.rows.has_rule(RuleChange::GuardedDesks)? {
             self.require_fresh_sign_in()?;
             person.dismissal = Some(self.decision_now());
         }
@@ -109,13 +109,13 @@ impl<T: Tables> Rows<'_, T> {
         mut request: AdmissionRequest,
     ) -> Result<Answer, Failure> {
         request.key = match request.key {
-            Some(key) if self.follows(RuleChange::ProvenActs)? => {
+            Some(key) if self.has_rule(RuleChange::ProvenActs)? => {
                 parse_key(&key)?;
                 Some(key)
             }
             Some(_) | None => None,
         };
-        let is_guarded = self.follows(RuleChange::GuardedDesks)?;
+        let is_guarded = self.has_rule(RuleChange::GuardedDesks)?;
         request.source = request.source.filter(|_| is_guarded);
         let (mut waiting_count, mut same_source, mut code_owner) = (0_usize, 0_usize, None);
         for other in self.all(ADMISSION_REQUESTS)? {

@@ -3,12 +3,12 @@
 use ledger::{RuleChange, Tables};
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::people::proof::DeskKey;
 use crate::people::staff::{Author, parse_key};
 use crate::state::person::Person;
 use crate::state::rows::Rows;
 use crate::state::security_key::SecurityKey;
-use crate::stop::Failure;
 
 /// Most signing keys of one person, who has one in each browser. The limit for security keys is the same.
 const MAX_KEYS: usize = 32;
@@ -23,7 +23,7 @@ impl<T: Tables> Author<'_, '_, T> {
         vkey: String,
         card: Option<String>,
     ) -> Result<Answer, Failure> {
-        if self.rows.follows(RuleChange::GuardedDesks)? {
+        if self.rows.has_rule(RuleChange::GuardedDesks)? {
             self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();
@@ -35,7 +35,7 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     pub(crate) fn add_security_key(&mut self, credential: String) -> Result<Answer, Failure> {
-        if self.rows.follows(RuleChange::GuardedDesks)? {
+        if self.rows.has_rule(RuleChange::GuardedDesks)? {
             self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();
@@ -80,7 +80,7 @@ impl<T: Tables> Rows<'_, T> {
         let (kind, number) = (parts.next(), parts.next());
         // Under a name of another form, the key would count as another person's.
         let has_known_form = matches!(kind, Some("person" | "desk")) && parts.next().is_none()
-            || !self.follows(RuleChange::OnePersonOneSigner)?;
+            || !self.has_rule(RuleChange::OnePersonOneSigner)?;
         let has_owner_name = number == Some(&person.number.0.to_string()) && has_known_form;
         if manifests.is_empty() || !has_owner_name {
             let what = "the key is not named after the person who offers it";

@@ -43,7 +43,7 @@ pub(crate) fn try_pin(person: &mut Person, pin: &SecretHash, now: u64) -> Result
     if left > 0 {
         return Err(Refusal::WrongPin { left });
     }
-    let lock = PinLock::following(person.pin_lock, now);
+    let lock = PinLock::next(person.pin_lock, now);
     person.wrong_pins = 0;
     person.pin_lock = Some(lock);
     let seconds = lock.seconds_left(now).unwrap_or_default();

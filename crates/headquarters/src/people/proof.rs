@@ -27,7 +27,7 @@ use receipt::VoucherCode;
 use serde::{Deserialize, Serialize};
 
 use crate::command::{Act, Command};
-use crate::signed::{Signable, has_signed, parse, parse_signed_text};
+use crate::signed_requests::{Signable, has_signed, parse_note, parse_signed_text};
 use crate::state::person::PersonNumber;
 use crate::state::secret::SecretHash;
 
@@ -132,7 +132,7 @@ impl Command {
         if let Self::Act { session, act } = self {
             Some((session.clone(), act.clone()))
         } else if let Self::ProvenAct { note } = self {
-            parse::<SessionAct>(note).map(|(_, payload)| (payload.session, payload.act))
+            parse_note::<SessionAct>(note).map(|(_, payload)| (payload.session, payload.act))
         } else {
             None
         }
@@ -143,7 +143,7 @@ impl NewSession {
     /// The session that a proven sign-in asks for. No signature is verified.
     pub fn of(command: &Command) -> Option<Self> {
         if let Command::ProvenSignIn { note } = command {
-            parse(note).map(|(_, payload)| payload)
+            parse_note(note).map(|(_, payload)| payload)
         } else if let Command::ProvenTouch { text, .. } = command {
             parse_signed_text(text)
         } else {
@@ -155,12 +155,12 @@ impl NewSession {
 impl DeskKey {
     /// The key that a note names. This does not check who has signed the note.
     pub(crate) fn key_in(note: &str) -> Option<String> {
-        parse::<Self>(note).map(|(_, payload)| payload.vkey)
+        parse_note::<Self>(note).map(|(_, payload)| payload.vkey)
     }
 
     /// Whether `note` vouches for the key `vkey` and is signed by the card with the public key `card`.
     pub fn is_vouched(note: &str, genesis: &str, vkey: &str, card: &str) -> bool {
-        parse::<Self>(note).is_some_and(|(note, payload)| {
+        parse_note::<Self>(note).is_some_and(|(note, payload)| {
             let card = VerifierKey::parse(card);
             payload.genesis == genesis
                 && payload.vkey == vkey

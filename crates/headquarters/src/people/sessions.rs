@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use ledger::{Fault, RuleChange, RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::people::pin;
 use crate::people::staff::{Author, check_line};
 use crate::state::person::{Person, PersonNumber, Role, Session};
 use crate::state::rows::{CARDS, Rows, SESSIONS};
 use crate::state::secret::SecretHash;
-use crate::stop::Failure;
 
 /// Wrong PINs in a row that locked a card permanently, before [`RuleChange::GuardedDesks`].
 const MAX_WRONG_PINS: u8 = 5;
@@ -72,7 +72,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     ) -> Result<Result<(), Refusal>, Fault> {
         Ok(if person.dismissed {
             Err(Refusal::Dismissed)
-        } else if self.follows(RuleChange::GuardedDesks)? {
+        } else if self.has_rule(RuleChange::GuardedDesks)? {
             pin::try_pin(person, pin, self.now)
         } else {
             try_pin_legacy(person, pin)
@@ -109,7 +109,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         if self.session(hash)?.is_some_and(|old| old.key.is_some()) {
             return Err(Refusal::malformed("this session has begun already").into());
         }
-        if self.follows(RuleChange::GuardedDesks)? {
+        if self.has_rule(RuleChange::GuardedDesks)? {
             self.remove_sessions(|rows, session| {
                 let person = rows.person(session.person)?;
                 Ok(person.is_none_or(|person| has_expired(&person, session, rows.now)))
@@ -119,7 +119,7 @@ impl<'a, T: Tables> Rows<'a, T> {
             person,
             station,
             since: self.now,
-            seen: self.now,
+            last_seen: self.now,
             key,
             answers: BTreeMap::new(),
         };
@@ -129,7 +129,7 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     /// Refuses a command that needs a rule change, in the same way as earlier releases, until the change is in force.
     pub(crate) fn require_rule(&self, change: impl Into<RuleLevel>) -> Result<(), Failure> {
-        if self.follows(change)? {
+        if self.has_rule(change)? {
             Ok(())
         } else {
             Err(Refusal::malformed("headquarters knows no such command").into())
@@ -140,10 +140,10 @@ impl<'a, T: Tables> Rows<'a, T> {
     pub(crate) fn author(&mut self, hash: &SecretHash) -> Result<Author<'_, 'a, T>, Failure> {
         let mut session = self.session(hash)?.ok_or(Refusal::SignedOut)?;
         let person = self.person(session.person)?.ok_or(Refusal::SignedOut)?;
-        if self.follows(RuleChange::GuardedDesks)? && has_expired(&person, &session, self.now) {
+        if self.has_rule(RuleChange::GuardedDesks)? && has_expired(&person, &session, self.now) {
             return Err(Refusal::SignedOut.into());
         }
-        session.seen = self.now;
+        session.last_seen = self.now;
         self.put_session(hash, &session);
         Ok(Author {
             rows: self,

@@ -6,12 +6,12 @@ use ledger::{Fault, RuleChange, Tables};
 use note::VerifierKey;
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::people::proof::DeskKey;
-use crate::signed::{ListedCard, Staff};
+use crate::signed_requests::{ListedCard, Staff};
 use crate::state::person::{Decision, Person, Role, Session};
 use crate::state::rows::{CARD_KEYS, CARDS, Rows};
 use crate::state::secret::SecretHash;
-use crate::stop::Failure;
 
 /// The longest name of a person, a desk or anything else that is displayed on one line, in bytes.
 const MAX_NAME_BYTES: usize = 200;
@@ -52,7 +52,7 @@ impl<T: Tables> Author<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// Applies a registrar's list. A list that has a time never replaces a later one.
     pub(crate) fn apply_staff_list(&mut self, staff: Staff) -> Result<Answer, Failure> {
-        let has_proofs = self.follows(RuleChange::ProvenActs)?;
+        let has_proofs = self.has_rule(RuleChange::ProvenActs)?;
         let time = staff.time.filter(|_| has_proofs);
         self.check_list_time(time.unwrap_or_default())?;
         for listed in staff.people {

@@ -5,13 +5,13 @@ use ledger::{Changes, RuleChange, Tables};
 use merkle::sha256;
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::people::proof::{NewSession, SessionAct, SignInWith};
 use crate::people::staff::{MAX_CLOCK_SKEW_MS, parse_key};
-use crate::signed::parse_signed_text;
+use crate::signed_requests::parse_signed_text;
 use crate::state::person::Person;
 use crate::state::rows::{CARD_KEYS, Rows};
 use crate::state::security_key::Touch;
-use crate::stop::Failure;
 
 impl<T: Tables> Rows<'_, T> {
     /// Signs in a person who has signed with the key of a card.

@@ -5,9 +5,9 @@ use ledger::{Fault, Tables};
 
 use crate::answer::Refusal;
 use crate::command::MailedImage;
+use crate::failure::Failure;
 use crate::state::item::Message;
 use crate::state::rows::{IMAGES, KnownImage, Rows, SENDERS};
-use crate::stop::Failure;
 
 /// A limit on the number of photographs and on their bytes.
 #[derive(Debug, Clone, Copy)]

@@ -1,5 +1,5 @@
 //! Photographs of sheets: their limits, their display settings, and their public copies.
 
+pub(crate) mod display;
 pub(crate) mod limits;
-pub(crate) mod pictures;
 pub(crate) mod scans;

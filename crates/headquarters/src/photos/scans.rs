@@ -17,12 +17,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
 use crate::command::MailedImage;
+use crate::failure::Failure;
 use crate::people::staff::MAX_CLOCK_SKEW_MS;
-use crate::signed::Signable;
+use crate::queries::Headquarters;
+use crate::signed_requests::Signable;
 use crate::state::item::{DisplaySettings, Ending, ItemContent};
 use crate::state::rows::{ENDED_ITEMS, IMAGES, KnownImage, RowKind, Rows};
-use crate::stop::Failure;
-use crate::view::Headquarters;
 
 /// The signed notes about a photographed sheet, by its unit and its hash.
 pub(crate) const SCANS: RowKind<Scan> = RowKind::new("work/scan/");
@@ -300,7 +300,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let mut views = Vec::new();
         for item in self.rows.all(ENDED_ITEMS)? {
             let (ItemContent::Photo { images, .. }, Some(unit), Some(Ending::Recorded { .. })) =
-                (item.matter, item.unit, item.end.map(|end| end.how))
+                (item.content, item.unit, item.end.map(|end| end.how))
             else {
                 continue;
             };

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::{Check, State, Topic};
-use crate::signed::Signable;
+use crate::signed_requests::Signable;
 
 /// How long a finding counts: from the eve to the night.
 const VALID_SECONDS: u64 = 24 * 3_600;

@@ -8,8 +8,8 @@ use note::VerifierKey;
 use serde::{Deserialize, Serialize};
 
 use super::{Check, Topic};
+use crate::queries::Headquarters;
 use crate::state::person::{Person, PersonNumber, Role};
-use crate::view::Headquarters;
 
 /// How many of a hundred chairs in each county must have practised.
 const MIN_PRACTISED_PERCENT: u64 = 80;

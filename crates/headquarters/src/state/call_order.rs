@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use hotline::{CallId, CallState, History, Lane, PlacedCall};
+use hotline::{CallId, CallState, CallStatistics, Lane, SavedCall};
 
 use crate::state::counts::{Counts, EndedItems};
 use crate::state::item::{Caller, Item, ItemContent};
@@ -19,26 +19,26 @@ pub(crate) fn queue<'a>(
     present: &BTreeSet<PersonNumber>,
 ) -> hotline::Queue {
     let calls = items.into_iter().filter_map(|item| {
-        let ItemContent::Call { lane, .. } = &item.matter else {
+        let ItemContent::Call { lane, .. } = &item.content else {
             return None;
         };
         let state = match item.holder.filter(|_| item.is_being_worked_on(present)) {
             Some(holder) => CallState::Taken {
                 since: Duration::from_millis(holder.since),
             },
-            None => CallState::Waits {
+            None => CallState::Waiting {
                 not_before: Duration::from_millis(item.not_before),
             },
         };
-        Some(PlacedCall {
+        Some(SavedCall {
             id: CallId(item.id.0),
             lane: lane_of(*lane),
-            requested_at: Duration::from_millis(item.came),
+            requested_at: Duration::from_millis(item.arrived_at),
             state,
         })
     });
     let [chairs, others, ..] = counts.ended;
-    let history = History {
+    let history = CallStatistics {
         turns: counts.turns,
         chairs: count_and_duration(chairs),
         others: count_and_duration(others),
@@ -54,5 +54,5 @@ const fn lane_of(caller: Caller) -> Lane {
 }
 
 const fn count_and_duration(totals: EndedItems) -> (u32, Duration) {
-    (totals.items, Duration::from_millis(totals.held_ms))
+    (totals.items, Duration::from_millis(totals.worked_ms))
 }

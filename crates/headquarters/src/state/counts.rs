@@ -19,9 +19,9 @@ pub(crate) struct Counts {
 
 impl Counts {
     /// The statistics for items of this kind. Listening to a call is not counted.
-    pub(crate) fn totals_for(&mut self, matter: &ItemContent) -> Option<&mut EndedItems> {
+    pub(crate) fn totals_for(&mut self, content: &ItemContent) -> Option<&mut EndedItems> {
         let [chairs, others, photos, reviews] = &mut self.ended;
-        match matter {
+        match content {
             ItemContent::Call { lane, .. } => match lane {
                 Caller::Chair => Some(chairs),
                 Caller::Other => Some(others),
@@ -37,5 +37,6 @@ impl Counts {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct EndedItems {
     pub(crate) items: u32,
-    pub(crate) held_ms: u64,
+    #[serde(rename = "held_ms")]
+    pub(crate) worked_ms: u64,
 }

@@ -19,9 +19,11 @@ pub struct Item {
     /// Its number.
     pub id: ItemId,
     /// When it arrived, in Unix milliseconds.
-    pub came: u64,
+    #[serde(rename = "came")]
+    pub arrived_at: u64,
     /// What kind of work it is, with its details.
-    pub matter: ItemContent,
+    #[serde(rename = "matter")]
+    pub content: ItemContent,
     /// The precinct that it is about, as far as known.
     pub unit: Option<String>,
     /// The earliest time at which it can be taken, in Unix milliseconds.
@@ -30,8 +32,8 @@ pub struct Item {
     /// The person who works on it.
     pub holder: Option<Holder>,
     /// The person to whom a supervisor has assigned it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub given: Option<Holder>,
+    #[serde(rename = "given", default, skip_serializing_if = "Option::is_none")]
+    pub reservation: Option<Holder>,
     /// Whether only a supervisor may take it.
     #[serde(default)]
     pub for_supervisor: bool,
@@ -60,14 +62,14 @@ pub struct Item {
     #[serde(default)]
     pub answers: BTreeMap<String, String>,
     /// Whether the call consists only of questions to the chair. It then ends with the last answer.
-    #[serde(default)]
-    pub only_asks: bool,
+    #[serde(rename = "only_asks", default)]
+    pub is_only_questions: bool,
     /// The leaf of the report about which a reviewer has asked the chair; 0 if the precinct had none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub questioned_report: Option<u64>,
     /// Questions that the chair has sent from her page.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub asked: Vec<String>,
+    #[serde(rename = "asked", default, skip_serializing_if = "Vec::is_empty")]
+    pub chair_questions: Vec<String>,
     /// The outcome.
     #[serde(default)]
     pub end: Option<End>,
@@ -285,8 +287,8 @@ pub struct Remark {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<u64>,
     /// The item and figures that the question is about.
-    #[serde(default)]
-    pub asks: Option<Question>,
+    #[serde(rename = "asks", default)]
+    pub question: Option<Question>,
 }
 
 /// A question to the chair about an item.
@@ -328,15 +330,20 @@ pub struct End {
 }
 
 impl Item {
-    pub(crate) fn new(id: ItemId, came: u64, matter: ItemContent, unit: Option<String>) -> Self {
+    pub(crate) fn new(
+        id: ItemId,
+        arrived_at: u64,
+        content: ItemContent,
+        unit: Option<String>,
+    ) -> Self {
         Self {
             id,
-            came,
-            matter,
+            arrived_at,
+            content,
             unit,
             not_before: 0,
             holder: None,
-            given: None,
+            reservation: None,
             for_supervisor: false,
             typed: None,
             readings: Vec::new(),
@@ -346,16 +353,16 @@ impl Item {
             sheets: Vec::new(),
             waits_for: None,
             answers: BTreeMap::new(),
-            only_asks: false,
+            is_only_questions: false,
             questioned_report: None,
-            asked: Vec::new(),
+            chair_questions: Vec::new(),
             end: None,
         }
     }
 
     /// The queue that it belongs to.
     pub const fn queue(&self) -> Queue {
-        match &self.matter {
+        match &self.content {
             ItemContent::Call { .. } | ItemContent::Listen { .. } => Queue::Calls,
             ItemContent::Photo { .. } => Queue::Photos,
             ItemContent::Review { .. } => Queue::Review,
@@ -384,7 +391,7 @@ impl Item {
 
     /// The person for whom it is still reserved, because a supervisor has assigned it.
     pub(crate) fn reserved_for(&self, now: u64) -> Option<PersonNumber> {
-        let reservation = self.given?;
+        let reservation = self.reservation?;
         (now.saturating_sub(reservation.since) < RESERVATION_MS).then_some(reservation.person)
     }
 
@@ -396,12 +403,13 @@ impl Item {
 
     /// Whether it is a call of a caller who has proved that she represents a precinct.
     pub(crate) fn is_chair_call(&self) -> bool {
-        matches!(self.matter, ItemContent::Call { lane, .. } if lane == Caller::Chair)
+        matches!(self.content, ItemContent::Call { lane, .. } if lane == Caller::Chair)
     }
 
     /// The code word that the operator says first when calling a chair. Her page displays it too.
     pub(crate) fn call_word(&self) -> Option<&'static str> {
-        self.is_chair_call().then(|| code_word(self.id, self.came))
+        self.is_chair_call()
+            .then(|| code_word(self.id, self.arrived_at))
     }
 
     /// Whether the chair has not been asked about it yet: the call is among the `open_items` items.
@@ -411,8 +419,8 @@ impl Item {
     }
 
     /// Whether everything has arrived that is needed to start work on it.
-    pub fn is_whole(&self) -> bool {
-        match &self.matter {
+    pub fn has_all_images(&self) -> bool {
+        match &self.content {
             ItemContent::Photo { images, .. } => images.iter().all(|image| image.stored),
             ItemContent::Call { .. } | ItemContent::Listen { .. } | ItemContent::Review { .. } => {
                 true
@@ -426,7 +434,7 @@ impl Item {
     }
 
     /// Another person's reading with the same figures as this person's.
-    pub fn agreeing_with(&self, person: PersonNumber) -> Option<&Reading> {
+    pub fn agreeing_reading(&self, person: PersonNumber) -> Option<&Reading> {
         let own = self.reading_of(person)?;
         let mut other_readings = self.readings.iter().filter(|other| other.by != person);
         other_readings.find(|other| other.figures == own.figures)
@@ -451,7 +459,7 @@ impl Item {
         let is_last = self.readings.last().is_some_and(|last| last.by == person);
         let is_completed = self.reading_of(person).is_some_and(|own| own.is_completed);
         is_completed
-            || self.to_sign(person).is_some()
+            || self.note_to_sign(person).is_some()
             || !is_last && self.agreed_figures().is_none()
     }
 
@@ -465,14 +473,14 @@ impl Item {
     /// The figures on which two people agree, if any two do.
     pub fn agreed_figures(&self) -> Option<&BTreeMap<String, String>> {
         let mut readings = self.readings.iter();
-        let agreed_reading = readings.find(|reading| self.agreeing_with(reading.by).is_some());
+        let agreed_reading = readings.find(|reading| self.agreeing_reading(reading.by).is_some());
         agreed_reading.map(|reading| &reading.figures)
     }
 
     /// The report that this person must also sign. Both have read the same figures, and the first of them who could
     /// write a report has signed it.
-    pub fn to_sign(&self, person: PersonNumber) -> Option<&str> {
-        let other = self.agreeing_with(person)?;
+    pub fn note_to_sign(&self, person: PersonNumber) -> Option<&str> {
+        let other = self.agreeing_reading(person)?;
         let position = |by| self.readings.iter().position(|reading| reading.by == by);
         let other_is_first = position(other.by) < position(person);
         let own = self.reading_of(person)?;

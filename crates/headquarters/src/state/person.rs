@@ -161,7 +161,7 @@ impl Person {
     }
 
     /// The queue from which the person gets items, unless the person chooses another one.
-    pub fn serves(&self) -> Queue {
+    pub fn assigned_queue(&self) -> Queue {
         self.queue.unwrap_or(match self.role {
             Role::Reviewer => Queue::Review,
             Role::Operator | Role::Supervisor | Role::Mailbox | Role::Publisher => Queue::Calls,
@@ -208,7 +208,8 @@ pub struct Session {
     /// Since when, in Unix milliseconds.
     pub since: u64,
     /// When the nodes last heard from the browser, in Unix milliseconds.
-    pub seen: u64,
+    #[serde(rename = "seen")]
+    pub last_seen: u64,
     /// The public key that verifies the acts in the session. None for a session that began without a proof.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
@@ -284,7 +285,7 @@ impl Session {
 
     /// Whether the session has ended because the browser sent nothing for too long.
     pub(crate) const fn is_idle(&self, now: u64) -> bool {
-        now.saturating_sub(self.seen) >= IDLE_AFTER_MS
+        now.saturating_sub(self.last_seen) >= IDLE_AFTER_MS
     }
 
     /// Whether the person has just signed in.
@@ -294,6 +295,6 @@ impl Session {
 
     /// Whether the person is present.
     pub const fn is_live(&self, now: u64) -> bool {
-        now.saturating_sub(self.seen) < ABSENT_AFTER_MS
+        now.saturating_sub(self.last_seen) < ABSENT_AFTER_MS
     }
 }

@@ -26,7 +26,7 @@ impl PinLock {
     }
 
     /// The next lock, which depends on the previous one, `previous`.
-    pub(crate) fn following(previous: Option<Self>, now: u64) -> Self {
+    pub(crate) fn next(previous: Option<Self>, now: u64) -> Self {
         let times = previous.map_or(0, |lock| lock.times);
         let doubled_ms = FIRST_LOCK_MS.checked_shl(times.into());
         let duration = doubled_ms.unwrap_or(LONGEST_LOCK_MS).min(LONGEST_LOCK_MS);

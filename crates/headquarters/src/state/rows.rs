@@ -58,7 +58,7 @@ pub(crate) const SENDERS: RowKind<bool> = RowKind::new("work/sender/");
 pub(crate) const COUNTS: RowKind<Counts> = RowKind::new("work/counts");
 /// The number of commands that have changed what desks show.
 pub(crate) const CHANGES: RowKind<u64> = RowKind::new("work/changes");
-pub(crate) const DELETIONS: RowKind<Forgotten> = RowKind::new("work/forgotten");
+pub(crate) const DELETIONS: RowKind<Deletions> = RowKind::new("work/forgotten");
 
 /// The prefix of every key of this crate.
 const KEY_PREFIX: &str = "work/";
@@ -82,7 +82,7 @@ pub struct KnownImage {
 
 /// The deletions of all personal data.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Forgotten {
+pub struct Deletions {
     /// How many there were.
     pub times: u64,
     /// When the last one was, in Unix milliseconds.
@@ -110,7 +110,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         View::new(&self.overlay)
     }
 
-    pub(crate) fn follows(&self, change: impl Into<RuleLevel>) -> Result<bool, Fault> {
+    pub(crate) fn has_rule(&self, change: impl Into<RuleLevel>) -> Result<bool, Fault> {
         change.into().holds(&self.overlay)
     }
 
@@ -202,7 +202,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     }
 
     /// The item that a supervisor has assigned to this person, if it still waits.
-    pub(crate) fn given_to(&self, person: PersonNumber) -> Result<Option<Item>, Fault> {
+    pub(crate) fn reserved_item(&self, person: PersonNumber) -> Result<Option<Item>, Fault> {
         let item = self.open_item_at(RESERVED_ITEM, &person_key(person))?;
         let waiting = item.filter(|item| item.holder.is_none());
         Ok(waiting.filter(|item| item.reserved_for(self.now) == Some(person)))
@@ -210,7 +210,7 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     /// Reserves an item for a person.
     pub(crate) fn reserve_for(&mut self, item: &mut Item, to: Holder) {
-        item.given = Some(to);
+        item.reservation = Some(to);
         self.put_item(item);
         self.put(RESERVED_ITEM, &person_key(to.person), &item.id);
     }
@@ -251,7 +251,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         let is_session = |row: &Row| row.key.starts_with(sessions.as_bytes());
         let is_visible_change = !changes.rows.iter().all(is_session);
         self.overlay.absorb(changes);
-        if is_visible_change && self.follows(RuleLevel::TASKS_FOLLOW_LOG)? {
+        if is_visible_change && self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
             self.put(CHANGES, "", &change_count.wrapping_add(1));
         }
         Ok(())

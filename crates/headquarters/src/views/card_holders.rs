@@ -6,8 +6,8 @@ use receipt::leaf::Role as KeyRole;
 use serde::{Deserialize, Serialize};
 
 use crate::people::staff::FIRST_CARDLESS;
+use crate::queries::Headquarters;
 use crate::state::person::{PersonNumber, Role};
-use crate::view::Headquarters;
 
 /// The card numbers in use.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
-use hotline::Outstanding;
+use hotline::MissingReports;
 use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
+use crate::queries::{Headquarters, add_totals, to_u64};
 use crate::state::call_order;
 use crate::state::counts::EndedItems;
 use crate::state::item::ItemContent;
 use crate::state::person::Role;
 use crate::state::rows::PEOPLE;
-use crate::view::{Headquarters, add_totals, to_u64};
 
 /// A shorter time without a report is chance, at any pace.
 const MIN_PAUSE: Duration = Duration::from_mins(2);
@@ -64,14 +64,18 @@ impl<T: Tables> Headquarters<'_, T> {
     /// Computes the forecast from the pace and the people who are present.
     pub fn forecast(&self, pace: Pace) -> Result<Forecast, Fault> {
         let [chairs, others, ..] = self.rows.counts()?.ended;
-        let outstanding = Outstanding {
+        let missing_reports = MissingReports {
             missing: pace.expected.saturating_sub(pace.reported),
             recent_reports: if pace.has_stopped() { 0 } else { pace.came },
             within: pace.within,
-            call: add_totals(chairs, others).average_time(),
+            call_length: add_totals(chairs, others).average_time(),
         };
         let free_people = self.idle_operators()?;
-        let seconds = |people| outstanding.last_in(people).map(|left| left.as_secs());
+        let seconds = |people| {
+            missing_reports
+                .time_to_last_report(people)
+                .map(|left| left.as_secs())
+        };
         Ok(Forecast {
             reported: pace.reported,
             expected: pace.expected,
@@ -87,7 +91,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let present = self.rows.present_people()?;
         let items = self.rows.open_items()?;
         let waiting = items.iter().filter(|item| {
-            let is_call = matches!(item.matter, ItemContent::Call { .. });
+            let is_call = matches!(item.content, ItemContent::Call { .. });
             is_call && !item.is_being_worked_on(&present) && item.not_before <= self.rows.now
         });
         let people = self.rows.all(PEOPLE)?;
@@ -104,7 +108,7 @@ impl<T: Tables> Headquarters<'_, T> {
 impl EndedItems {
     /// The average time that people worked on one item, or the planned time if no item has ended.
     pub(crate) fn average_time(self) -> Duration {
-        let average_ms = self.held_ms.checked_div(u64::from(self.items));
+        let average_ms = self.worked_ms.checked_div(u64::from(self.items));
         average_ms.map_or(call_order::PLANNED_CALL_LENGTH, Duration::from_millis)
     }
 }

@@ -4,10 +4,10 @@ use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
 use crate::item_id::ItemId;
+use crate::queries::Headquarters;
 use crate::queue::Queue;
 use crate::state::item::{Ending, Image, Item, ItemContent};
 use crate::state::rows::{ENDED_ITEMS, OPEN_ITEMS};
-use crate::view::Headquarters;
 
 /// An item of a precinct, without the figures that people have read in it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,7 +35,8 @@ impl<T: Tables> Headquarters<'_, T> {
         let (open_items, ended) = (self.rows.all(OPEN_ITEMS)?, self.rows.all(ENDED_ITEMS)?);
         let items = open_items.into_iter().chain(ended);
         let items = items.filter(|item| {
-            item.unit.as_deref() == Some(unit) && !matches!(item.matter, ItemContent::Listen { .. })
+            item.unit.as_deref() == Some(unit)
+                && !matches!(item.content, ItemContent::Listen { .. })
         });
         let entries = items.map(|item| self.history_entry(item));
         let mut history = entries.collect::<Result<Vec<_>, _>>()?;
@@ -52,11 +53,11 @@ impl<T: Tables> Headquarters<'_, T> {
         Ok(ItemOfUnit {
             id: item.id,
             queue: item.queue(),
-            came: item.came,
+            came: item.arrived_at,
             ended: item.end.as_ref().map(|end| end.at),
             how: item.end.map(|end| end.how),
             by: self.rows.name_of(by)?,
-            images: match item.matter {
+            images: match item.content {
                 ItemContent::Photo { images, .. } => images,
                 ItemContent::Call { .. }
                 | ItemContent::Listen { .. }

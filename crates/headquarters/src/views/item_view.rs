@@ -8,10 +8,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::chairs::phone_list::ChairView;
 use crate::item_id::ItemId;
+use crate::queries::Headquarters;
 use crate::queue::Queue;
 use crate::state::item::{ILLEGIBLE, Image, Item, ItemContent, Question, Remark, TypedCells};
 use crate::state::person::PersonNumber;
-use crate::view::Headquarters;
 
 /// An item as displayed to the person who works on it, without other people's readings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -135,7 +135,7 @@ impl<T: Tables> Headquarters<'_, T> {
 
     fn item_view(&self, item: Item, person: PersonNumber) -> Result<ItemView, Fault> {
         // The listener's reading is stored with the call.
-        let call = match item.matter {
+        let call = match item.content {
             ItemContent::Listen { call, .. } => self.rows.open_item(call)?,
             ItemContent::Call { .. } | ItemContent::Photo { .. } | ItemContent::Review { .. } => {
                 None
@@ -148,19 +148,19 @@ impl<T: Tables> Headquarters<'_, T> {
         let remarks = remarks.collect::<Result<_, _>>()?;
         let listener = self.rows.listener_of(item.id)?.and_then(|item| item.holder);
         let listener = self.rows.name_of(listener.map(|holder| holder.person))?;
-        let differences = match sheet.agreeing_with(person) {
+        let differences = match sheet.agreeing_reading(person) {
             Some(_) => Vec::new(),
             None => self.differences(sheet, person)?,
         };
-        let mut matter = item.matter.clone();
-        self.rows.apply_saved_display(matter.images_mut())?;
+        let mut content = item.content.clone();
+        self.rows.apply_saved_display(content.images_mut())?;
         let sheets = item.sheets.iter().map(|id| self.sheet_view(*id));
         let sheets = sheets.collect::<Result<_, _>>()?;
         let chair = item.unit_id().map(|unit| self.rows.chair_view(&unit));
         Ok(ItemView {
             id: item.id,
             queue: item.queue(),
-            came: item.came,
+            came: item.arrived_at,
             unit: item.unit.clone(),
             typed: visible_cells(&item, person),
             listener,
@@ -173,12 +173,12 @@ impl<T: Tables> Headquarters<'_, T> {
             voucher: sheet.voucher.clone(),
             sheets,
             answers: item.answers.clone(),
-            to_sign: sheet.to_sign(person).map(ToOwned::to_owned),
+            to_sign: sheet.note_to_sign(person).map(ToOwned::to_owned),
             remarks,
             word: item.call_word().map(ToOwned::to_owned),
             chair: chair.transpose()?,
-            asked: item.asked,
-            matter,
+            asked: item.chair_questions,
+            matter: content,
         })
     }
 
@@ -195,7 +195,7 @@ impl<T: Tables> Headquarters<'_, T> {
     fn question_view(&self, question: &Question) -> Result<QuestionView, Fault> {
         let subject = self.rows.any_item(question.about)?;
         let mut images =
-            subject.map_or_else(Vec::new, |mut item| item.matter.images_mut().to_vec());
+            subject.map_or_else(Vec::new, |mut item| item.content.images_mut().to_vec());
         self.rows.apply_saved_display(&mut images)?;
         Ok(QuestionView {
             about: question.about,
@@ -228,8 +228,8 @@ impl<T: Tables> Headquarters<'_, T> {
             by: self.rows.name_of(remark.by)?.unwrap_or_default(),
             text: remark.text.clone(),
             at: remark.at,
-            question: match &remark.asks {
-                Some(asks) => Some(self.question_view(asks)?),
+            question: match &remark.question {
+                Some(question) => Some(self.question_view(question)?),
                 None => None,
             },
         })
@@ -249,7 +249,7 @@ fn superseded_hash(note: &str) -> Option<String> {
 /// nobody sees a sheet that another person has finished, because both must enter it independently. The chair's answers
 /// are filled in.
 fn visible_cells(item: &Item, person: PersonNumber) -> Option<TypedCells> {
-    let is_call = matches!(item.matter, ItemContent::Call { .. });
+    let is_call = matches!(item.content, ItemContent::Call { .. });
     let own = item.reading_of(person);
     let typed = item.typed.clone().filter(|typed| {
         typed.by == person || is_call && own.is_none() && item.reading_of(typed.by).is_none()

@@ -4,10 +4,10 @@ use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
 use crate::item_id::ItemId;
+use crate::queries::Headquarters;
 use crate::queue::Queue;
 use crate::state::item::{Item, ItemContent};
 use crate::state::person::PersonNumber;
-use crate::view::Headquarters;
 use crate::views::item_view::RemarkView;
 
 /// An open item, without figures, telephone numbers and pictures.
@@ -90,7 +90,7 @@ impl<T: Tables> Headquarters<'_, T> {
 
     /// The item that a supervisor has assigned to this person, who has not taken it yet.
     pub fn given_to(&self, person: PersonNumber) -> Result<Option<OpenItem>, Fault> {
-        let reserved_item = self.rows.given_to(person)?;
+        let reserved_item = self.rows.reserved_item(person)?;
         reserved_item.map(|item| self.summarize(item)).transpose()
     }
 
@@ -101,7 +101,7 @@ impl<T: Tables> Headquarters<'_, T> {
             .and_then(|(roster, unit)| Some(roster.unit(&unit)?.name.clone()));
         let last_remark = item.remarks.iter().rfind(|remark| !remark.is_question);
         let handed_over = last_remark.filter(|_| item.for_supervisor);
-        let (kind, from) = match &item.matter {
+        let (kind, from) = match &item.content {
             ItemContent::Call { caller, .. } => (ItemKind::Call, caller.clone()),
             ItemContent::Listen { station, .. } => (ItemKind::Listen, station.clone()),
             ItemContent::Photo { mail, .. } => {
@@ -116,7 +116,7 @@ impl<T: Tables> Headquarters<'_, T> {
             id: item.id,
             queue: item.queue(),
             kind,
-            came: item.came,
+            came: item.arrived_at,
             name,
             from,
             awaits: self.wait_reason(&item),
@@ -132,7 +132,7 @@ impl<T: Tables> Headquarters<'_, T> {
     fn wait_reason(&self, item: &Item) -> WaitReason {
         if item.for_supervisor {
             WaitReason::Supervisor
-        } else if !item.is_whole() {
+        } else if !item.has_all_images() {
             WaitReason::Pictures
         } else if item.not_before > self.rows.now {
             WaitReason::Time

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
+use crate::queries::Headquarters;
 use crate::state::item::ItemContent;
 use crate::state::person::PersonNumber;
 use crate::state::rows::{ENDED_ITEMS, OPEN_ITEMS};
-use crate::view::Headquarters;
 
 /// A photograph as a record of the election. It has the numbers of cards, and no names.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,7 +33,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let mut photographs = Vec::new();
         let ended_items = self.rows.all(ENDED_ITEMS)?;
         for item in ended_items.into_iter().chain(self.rows.all(OPEN_ITEMS)?) {
-            let ItemContent::Photo { images, .. } = &item.matter else {
+            let ItemContent::Photo { images, .. } = &item.content else {
                 continue;
             };
             let readers = item.readings.iter().map(|reading| reading.by);
@@ -42,7 +42,7 @@ impl<T: Tables> Headquarters<'_, T> {
             photographs.extend(images.map(|image| Photograph {
                 hash: image.hash.clone(),
                 unit: item.unit.clone(),
-                came: Some(item.came),
+                came: Some(item.arrived_at),
                 readers: readers.clone().collect(),
             }));
         }

@@ -10,8 +10,8 @@ use crate::answer::Refusal;
 use crate::calls::telephone_code::FoundCode;
 use crate::items::comments::CommentView;
 use crate::photos::scans::ScanView;
+use crate::queries::CallProgress;
 use crate::state::person::PersonNumber;
-use crate::view::CallProgress;
 
 /// The status of the call for a unit.
 #[derive(Debug, Default, Serialize)]

@@ -21,10 +21,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer::Refusal;
 use crate::command::MailedImage;
+use crate::failure::Failure;
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::Rows;
 use crate::state::secret::SecretHash;
-use crate::stop::Failure;
 
 /// A text to sign. Its JSON names its election, in `election` and `genesis`.
 pub trait Signable: Serialize + DeserializeOwned {
@@ -226,7 +226,7 @@ impl<T: Tables> Rows<'_, T> {
         min_signers: usize,
         keys: impl FnOnce(&S) -> Result<Vec<String>, Fault>,
     ) -> Result<(S, usize), Failure> {
-        let Some((note, payload)) = parse::<S>(note) else {
+        let Some((note, payload)) = parse_note::<S>(note) else {
             return Err(Refusal::malformed("this is not a request of this kind").into());
         };
         let target = read_json::<S, TargetElection>(note.text());
@@ -258,7 +258,7 @@ pub(crate) fn has_signed(key: &VerifierKey, note: &SignedNote) -> bool {
     lines.any(|line| key.verifies(note.text(), line))
 }
 
-pub(crate) fn parse<S: Signable>(note: &str) -> Option<(SignedNote, S)> {
+pub(crate) fn parse_note<S: Signable>(note: &str) -> Option<(SignedNote, S)> {
     let note = SignedNote::parse(note.as_bytes()).ok()?;
     let payload = parse_signed_text(note.text())?;
     Some((note, payload))

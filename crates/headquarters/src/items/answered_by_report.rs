@@ -56,7 +56,8 @@ impl<T: Tables> Rows<'_, T> {
     /// An item stays if somebody works on it or has signed it, or if the chair wants a call for another reason.
     fn is_ended_by_report(&self, item: &Item) -> Result<bool, Fault> {
         let is_untouched = item.holder.is_none() && item.readings.is_empty();
-        let only_waits = item.queue() == Queue::Review || (item.only_asks && item.asked.is_empty());
+        let only_waits = item.queue() == Queue::Review
+            || (item.is_only_questions && item.chair_questions.is_empty());
         Ok(is_untouched && only_waits && self.is_answered_by_report(item)?)
     }
 }

@@ -3,11 +3,11 @@
 use ledger::{Fault, RuleChange, Tables};
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::item_id::ItemId;
 use crate::people::staff::Author;
 use crate::state::item::{DisplaySettings, Image, Item, ItemContent};
 use crate::state::rows::{ENDED_ITEMS, IMAGES, KnownImage, Rows, item_key};
-use crate::stop::Failure;
 
 /// Most sheets in one picture. More would be illegible.
 const MAX_SHEETS: usize = 12;
@@ -20,8 +20,8 @@ impl<T: Tables> Author<'_, '_, T> {
         image: usize,
         shown: DisplaySettings,
     ) -> Result<Answer, Failure> {
-        let mut item = self.held_item(id)?;
-        if let Some(image) = item.matter.images_mut().get_mut(image) {
+        let mut item = self.own_item(id)?;
+        if let Some(image) = item.content.images_mut().get_mut(image) {
             image.shown = shown;
             if let Some(known) = self.rows.get(IMAGES, &image.hash)? {
                 self.rows.put_image(&KnownImage { shown, ..known });
@@ -33,8 +33,8 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Creates an item for another sheet in a photograph. It has its own precinct, readings and outcome.
     pub(crate) fn add_sheet(&mut self, id: ItemId) -> Result<Answer, Failure> {
-        let item = self.held_item(id)?;
-        if !matches!(item.matter, ItemContent::Photo { .. }) {
+        let item = self.own_item(id)?;
+        if !matches!(item.content, ItemContent::Photo { .. }) {
             return Err(Refusal::malformed("this is not a photograph").into());
         }
         self.rows.require_rule(RuleChange::SettledReadings)?;
@@ -47,7 +47,7 @@ impl<T: Tables> Author<'_, '_, T> {
                 format!("a picture has at most {MAX_SHEETS} sheets; ask for another picture");
             return Err(Refusal::malformed(what).into());
         }
-        let new_id = self.rows.new_item(item.matter, None)?.id;
+        let new_id = self.rows.new_item(item.content, None)?.id;
         sheet_items.push(new_id);
         for sheet_id in &sheet_items {
             if let Some(mut item) = self.rows.any_item(*sheet_id)? {
@@ -59,7 +59,7 @@ impl<T: Tables> Author<'_, '_, T> {
                 }
             }
         }
-        Ok(Answer::with(new_id))
+        Ok(Answer::with_item(new_id))
     }
 }
 

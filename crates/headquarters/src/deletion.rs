@@ -12,9 +12,9 @@ use ledger::{Fault, RuleChange, Tables};
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
-use crate::signed::Signable;
-use crate::state::rows::{COUNTS, DELETIONS, Forgotten, Rows};
-use crate::stop::Failure;
+use crate::failure::Failure;
+use crate::signed_requests::Signable;
+use crate::state::rows::{COUNTS, DELETIONS, Deletions, Rows};
 
 /// How many registrars must sign the request.
 const MIN_REGISTRARS: usize = 2;
@@ -38,8 +38,8 @@ impl Signable for Forget {
 
 impl<T: Tables> Rows<'_, T> {
     /// Deletes all personal data, unless the election or a dispute is open.
-    pub(crate) fn forget(&mut self, note: &str) -> Result<Answer, Failure> {
-        if !self.follows(RuleChange::Forgetting)? {
+    pub(crate) fn delete_personal_data(&mut self, note: &str) -> Result<Answer, Failure> {
+        if !self.has_rule(RuleChange::Forgetting)? {
             let why =
                 "a node of an earlier release cannot delete it: upgrade all nodes first".to_owned();
             return Err(Refusal::StillOpen { why }.into());
@@ -62,7 +62,7 @@ impl<T: Tables> Rows<'_, T> {
         kept_rows.extend([COUNTS.full_key(""), DELETIONS.full_key("")]);
         self.remove_all_but(&kept_rows)?;
         let at = self.now;
-        self.put(DELETIONS, "", &Forgotten { times: time, at });
+        self.put(DELETIONS, "", &Deletions { times: time, at });
         Ok(Answer::DONE)
     }
 

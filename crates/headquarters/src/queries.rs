@@ -9,20 +9,20 @@ use note::{KeyId, KeyName, SignedNote, VerifierKey};
 use serde::{Deserialize, Serialize};
 
 use crate::answer::Refusal;
+use crate::failure::Failure;
 use crate::item_id::ItemId;
 use crate::people::sessions::has_expired;
 use crate::queue::Queue;
-use crate::signed::CallQuestion;
+use crate::signed_requests::CallQuestion;
 use crate::state::call_order;
 use crate::state::counts::EndedItems;
 use crate::state::item::Item;
 use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
 use crate::state::rows::{
-    ADMISSION_REQUESTS, CARD_KEYS, CARDS, CHANGES, DELETIONS, Forgotten, IMAGES, KnownImage,
+    ADMISSION_REQUESTS, CARD_KEYS, CARDS, CHANGES, DELETIONS, Deletions, IMAGES, KnownImage,
     PEOPLE, Rows, SESSIONS,
 };
 use crate::state::secret::SecretHash;
-use crate::stop::Failure;
 
 /// Typed reads over the tables, at one point in time.
 #[derive(Debug)]
@@ -280,10 +280,10 @@ impl<'a, T: Tables> Headquarters<'a, T> {
             };
             let (held, waiting_items): (Vec<&Item>, Vec<&Item>) = items
                 .iter()
-                .filter(|item| item.queue() == queue && item.is_whole())
+                .filter(|item| item.queue() == queue && item.has_all_images())
                 .filter(|item| !item.waits_for_chair(&items))
                 .partition(|item| item.is_being_worked_on(&present));
-            let oldest = waiting_items.iter().map(|item| item.came).min();
+            let oldest = waiting_items.iter().map(|item| item.arrived_at).min();
             let owners = people.iter().filter(|person| {
                 let works_on = |item: &&Item| item.is_worked_on_by(person.number);
                 person.queue == Some(queue) || held.iter().any(works_on)
@@ -314,7 +314,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         for session in self.rows.all(SESSIONS)? {
             let person = self.rows.person(session.person)?;
             if person.is_some_and(|person| person.role == Role::Mailbox) {
-                last_seen = last_seen.max(Some(session.seen));
+                last_seen = last_seen.max(Some(session.last_seen));
             }
         }
         Ok(last_seen.map(|at| self.rows.now.saturating_sub(at) / 1_000))
@@ -334,7 +334,9 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let stations = people.map(|person| {
             let own_sessions = sessions.iter().filter(|it| it.person == person.number);
             let live_sessions = own_sessions.filter(|session| session.is_live(now));
-            let session = live_sessions.max_by_key(|session| session.seen).cloned();
+            let session = live_sessions
+                .max_by_key(|session| session.last_seen)
+                .cloned();
             let item = self.rows.current_item(person.number)?;
             let idle_since = session.as_ref().map(|it| it.since.max(person.free_since));
             let held = item.as_ref().and_then(|item| item.holder);
@@ -402,11 +404,11 @@ impl<'a, T: Tables> Headquarters<'a, T> {
             let questions = call.remarks.iter().filter(|remark| remark.is_question);
             let signed_readings = call.readings.iter().filter(|one| one.note.is_some());
             let progress = CallProgress {
-                ahead: queue.ahead(id),
+                ahead: queue.calls_ahead(id),
                 wait_seconds: wait.map(|wait| wait.as_secs()),
                 questions: questions.map(|remark| remark.text.clone()).collect(),
                 word: call.call_word().map(ToOwned::to_owned),
-                asked: call.asked.clone(),
+                asked: call.chair_questions.clone(),
                 signatures: signed_readings.count(),
             };
             Some((call.unit.clone()?, progress))
@@ -422,7 +424,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// When all personal data was deleted, if it was.
-    pub fn forgotten(&self) -> Result<Option<Forgotten>, Fault> {
+    pub fn forgotten(&self) -> Result<Option<Deletions>, Fault> {
         self.rows.get(DELETIONS, "")
     }
 
@@ -445,7 +447,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 pub(crate) const fn add_totals(one: EndedItems, other: EndedItems) -> EndedItems {
     EndedItems {
         items: one.items.saturating_add(other.items),
-        held_ms: one.held_ms.saturating_add(other.held_ms),
+        worked_ms: one.worked_ms.saturating_add(other.worked_ms),
     }
 }
 

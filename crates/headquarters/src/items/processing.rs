@@ -8,6 +8,7 @@ use merkle::{Hash, LeafHash};
 use receipt::Leaf;
 
 use crate::answer::{Answer, Refusal};
+use crate::failure::Failure;
 use crate::item_id::ItemId;
 use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
 use crate::people::staff::Author;
@@ -15,7 +16,6 @@ use crate::photos::limits;
 use crate::state::item::{Ending, Item, ItemContent, Reading, TypedCells};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::{Rows, SENDERS};
-use crate::stop::Failure;
 
 /// Enough for the typed cells of a sheet with many groups.
 const MAX_CELLS: usize = 400;
@@ -26,7 +26,7 @@ impl<T: Tables> Author<'_, '_, T> {
         id: ItemId,
         cells: BTreeMap<String, String>,
     ) -> Result<Answer, Failure> {
-        let mut item = self.held_item(id)?;
+        let mut item = self.own_item(id)?;
         check_cells(&cells)?;
         let by = self.person.number;
         item.typed = Some(TypedCells { by, cells });
@@ -35,7 +35,7 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     pub(crate) fn set_unit(&mut self, id: ItemId, unit: &str) -> Result<Answer, Failure> {
-        let mut item = self.held_item(id)?;
+        let mut item = self.own_item(id)?;
         let unit = self.rows.known_unit(unit)?.to_string();
         if item.unit.as_ref() == Some(&unit) {
             return Ok(Answer::DONE);
@@ -43,7 +43,7 @@ impl<T: Tables> Author<'_, '_, T> {
         // The readings so far were signed for another precinct, and the caller's code belongs to that precinct too.
         item.readings.clear();
         item.voucher = None;
-        if let ItemContent::Call { .. } = item.matter
+        if let ItemContent::Call { .. } = item.content
             && let Some(mut listener) = self.rows.listener_of(id)?
         {
             listener.unit = Some(unit.clone());
@@ -61,12 +61,12 @@ impl<T: Tables> Author<'_, '_, T> {
         figures: BTreeMap<String, String>,
         note: Option<String>,
     ) -> Result<Answer, Failure> {
-        let item = self.held_item(id)?;
+        let item = self.own_item(id)?;
         check_cells(&figures)?;
         if note.as_ref().is_some_and(|it| it.len() > MAX_TEXT_BYTES) {
             return Err(Refusal::malformed("the note is too long").into());
         }
-        let mut sheet = match item.matter {
+        let mut sheet = match item.content {
             ItemContent::Listen { call, .. } => {
                 self.rows.open_item(call)?.ok_or(Refusal::NoItem)?
             }
@@ -83,26 +83,26 @@ impl<T: Tables> Author<'_, '_, T> {
             is_completed: false,
         });
         self.rows.put_item(&sheet);
-        Ok(Answer::with(id))
+        Ok(Answer::with_item(id))
     }
 
     pub(crate) fn request_listener(&mut self, id: ItemId) -> Result<Answer, Failure> {
-        let call = self.held_item(id)?;
+        let call = self.own_item(id)?;
         if self.rows.listener_of(id)?.is_none() {
             let station = self.session.station.clone();
             let content = ItemContent::Listen { call: id, station };
             let listener = self.rows.new_item(content, call.unit)?;
             self.rows.put_listener(id, listener.id);
         }
-        Ok(Answer::with(id))
+        Ok(Answer::with_item(id))
     }
 
     pub(crate) fn postpone(&mut self, id: ItemId, minutes: u32) -> Result<Answer, Failure> {
-        let mut item = self.held_item(id)?;
+        let mut item = self.own_item(id)?;
         let wait_ms = u64::from(minutes.min(24 * 60)).saturating_mul(60_000);
         item.not_before = self.rows.now.saturating_add(wait_ms);
         // An item that a supervisor has looked at and put back is available to everybody again.
-        if self.person.role == Role::Supervisor && self.rows.follows(RuleChange::Supervision)? {
+        if self.person.role == Role::Supervisor && self.rows.has_rule(RuleChange::Supervision)? {
             item.for_supervisor = false;
         }
         self.rows.requeue(item)?;
@@ -110,7 +110,7 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     pub(crate) fn hand_over(&mut self, id: ItemId, why: &str) -> Result<Answer, Failure> {
-        let mut item = self.held_item(id)?;
+        let mut item = self.own_item(id)?;
         add_remark(&mut item, Some(self.person.number), why)?;
         item.for_supervisor = true;
         self.rows.requeue(item)?;
@@ -120,22 +120,22 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Ends an item. A report from a call also ends the item of the other person on the call. Everybody whose reading
     /// became the report is credited.
     pub(crate) fn end(&mut self, id: ItemId, ending: &Ending) -> Result<Answer, Failure> {
-        let item = self.held_item(id)?;
+        let item = self.own_item(id)?;
         if let Ending::Recorded { leaf } = ending {
             self.rows.check_recorded(&item, leaf)?;
         }
         let is_recorded = matches!(ending, Ending::Recorded { .. });
-        let partner_item = match &item.matter {
+        let partner_item = match &item.content {
             ItemContent::Listen { call, .. } if is_recorded => self.rows.open_item(*call)?,
             ItemContent::Call { .. } => self.rows.listener_of(id)?,
             ItemContent::Listen { .. } | ItemContent::Photo { .. } | ItemContent::Review { .. } => {
                 None
             }
         };
-        if let ItemContent::Photo { mail, .. } = &item.matter
+        if let ItemContent::Photo { mail, .. } = &item.content
             && let Some(mail) = mail
             && is_recorded
-            && self.rows.follows(RuleChange::PhotographLimits)?
+            && self.rows.has_rule(RuleChange::PhotographLimits)?
         {
             self.rows
                 .put(SENDERS, &limits::address(&mail.sender), &true);
@@ -144,7 +144,7 @@ impl<T: Tables> Author<'_, '_, T> {
         let mut readers = BTreeSet::from([me]);
         for ended_item in [Some(item), partner_item].into_iter().flatten() {
             // Every reader is credited, not only the one who submitted the report.
-            if is_recorded && self.rows.follows(RuleChange::SeparateEntries)? {
+            if is_recorded && self.rows.has_rule(RuleChange::SeparateEntries)? {
                 readers.extend(ended_item.readings.iter().map(|reading| reading.by));
             }
             self.rows.end_item(ended_item, me, ending.clone())?;
@@ -184,9 +184,9 @@ impl<T: Tables> Rows<'_, T> {
     fn end_item(&mut self, item: Item, by: PersonNumber, how: Ending) -> Result<(), Fault> {
         let mut counts = self.counts()?;
         let worked_ms = item.time_worked(self.now);
-        if let Some(totals) = counts.totals_for(&item.matter) {
+        if let Some(totals) = counts.totals_for(&item.content) {
             totals.items = totals.items.saturating_add(1);
-            totals.held_ms = totals.held_ms.saturating_add(worked_ms);
+            totals.worked_ms = totals.worked_ms.saturating_add(worked_ms);
         }
         self.put_counts(&counts);
         self.close(item, Some(by), how);
