@@ -6,7 +6,7 @@
 //! decides what to log.
 
 mod error;
-mod kinds;
+mod instruments;
 mod labels;
 pub mod logging;
 mod metrics;
@@ -14,7 +14,9 @@ pub mod output;
 pub mod traces;
 
 pub use error::MetricsError;
-pub use kinds::{Counter, CounterBy, Gauge, GaugeBy, NamedCounter, NamedGauge, Seconds, Timer};
+pub use instruments::{
+    Counter, CounterBy, DurationGauge, Gauge, GaugeBy, NamedCounter, NamedGauge, Timer,
+};
 pub use labels::{
     CertificateUse, CosignResult, DeskAccess, ExportFormat, ForwardResult, ImageRefusal, Label,
     Lane, Level, NodeCheck, RejectReason, Standing, SubmissionOutcome, WorkQueue,

@@ -6,8 +6,8 @@ use prometheus::proto::{LabelPair, MetricFamily};
 use prometheus::{Registry, TextEncoder};
 
 use crate::error::MetricsError;
-use crate::kinds::{
-    Builder, Counter, CounterBy, Gauge, GaugeBy, NamedCounter, NamedGauge, Seconds, Timer,
+use crate::instruments::{
+    Builder, Counter, CounterBy, DurationGauge, Gauge, GaugeBy, NamedCounter, NamedGauge, Timer,
 };
 use crate::labels::{
     CertificateUse, CosignResult, DeskAccess, ExportFormat, ForwardResult, ImageRefusal, Label,
@@ -111,7 +111,7 @@ metrics! { |names|
         "By this node's clock, since when leaves wait and a witness signs nothing; 0 while none waits or where not leading.";
     witness_conflict: NamedGauge = named_gauge("tally_witness_conflict", "witness", names.witnesses),
         "1 while an outside witness reports that it has signed another history of this log.";
-    raft_quorum_ack_age: Seconds = seconds("tally_raft_quorum_ack_age_seconds"),
+    raft_quorum_ack_age: DurationGauge = seconds("tally_raft_quorum_ack_age_seconds"),
         "Since a majority last acknowledged this leader; 0 on the others.";
     quorum_margin: Gauge = gauge("tally_quorum_margin"),
         "Voters that answer beyond the majority needed, as this node sees it; negative without a majority.";
@@ -119,7 +119,7 @@ metrics! { |names|
         "Leaves applied.";
     checkpoint_size: GaugeBy<Level> = gauge_by("tally_checkpoint_size", "level"),
         "Size of the newest published checkpoint, by level.";
-    checkpoint_age: Seconds = seconds("tally_checkpoint_age_seconds"),
+    checkpoint_age: DurationGauge = seconds("tally_checkpoint_age_seconds"),
         "Since the newest checkpoint of receipt level was published.";
     cosign_round: Timer = timer("tally_cosign_round_seconds"),
         "One cosigning round, from the first question to publication.";
@@ -146,9 +146,9 @@ metrics! { |names|
         "Items at headquarters that wait for a person.";
     queue_oldest: GaugeBy<WorkQueue> = gauge_by("tally_queue_oldest_seconds", "queue"),
         "How long the oldest item has waited; for reviews, how long units have been under review with nobody working on any.";
-    chairs: NamedGauge = info("tally_chairs", &["county", "name"]),
+    chairs: NamedGauge = empty_gauge("tally_chairs", &["county", "name"]),
         "Chairs of a county; only in the 14 days before the caucuses begin.";
-    chairs_opened: NamedGauge = info("tally_chairs_opened", &["county", "name"]),
+    chairs_opened: NamedGauge = empty_gauge("tally_chairs_opened", &["county", "name"]),
         "Those of them who have opened their cards.";
     election_opens: Gauge = gauge("tally_election_opens_timestamp_seconds"),
         "When the caucuses begin.";
@@ -164,7 +164,7 @@ metrics! { |names|
         "Files of results that failed their check and are not offered, by format.";
     store_free: Gauge = gauge("tally_store_free_bytes"),
         "Bytes free on the file system of the data directory.";
-    disk_stall: Seconds = seconds("tally_disk_stall_seconds"),
+    disk_stall: DurationGauge = seconds("tally_disk_stall_seconds"),
         "How long the disk has finished no write although one waits.";
     certificate_expiry: GaugeBy<CertificateUse> = gauge_by("tally_certificate_expiry_timestamp_seconds", "use"),
         "When the certificate of a listener expires.";
@@ -176,7 +176,7 @@ metrics! { |names|
         "Connections open on the API's port.";
     build_info: NamedGauge = named_gauge("tally_build_info", "version", &[names.version]),
         "Constant 1 with the program's version.";
-    election_info: NamedGauge = info("tally_election_info", &["election", "kind"]),
+    election_info: NamedGauge = empty_gauge("tally_election_info", &["election", "kind"]),
         "Constant 1 with the election and whether it is live or a rehearsal.";
 }
 

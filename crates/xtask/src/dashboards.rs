@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, ensure};
 use serde_json::{Value, json};
 
-use crate::boards;
+use crate::dashboard_contents;
 
 /// Writes every dashboard.
 pub fn write(root: &Path) -> anyhow::Result<()> {
@@ -23,7 +23,7 @@ pub fn write(root: &Path) -> anyhow::Result<()> {
 /// The path and the text of every dashboard's file.
 pub fn generated(root: &Path) -> anyhow::Result<Vec<(PathBuf, String)>> {
     let folder = root.join("ops/grafana/dashboards");
-    let files = boards::all().into_iter().map(|board| {
+    let files = dashboard_contents::all().into_iter().map(|board| {
         let text = serde_json::to_string_pretty(&board.json())? + "\n";
         Ok((folder.join(format!("{}.json", board.name)), text))
     });

@@ -1,10 +1,10 @@
 //! The tasks behind `cargo xtask`, as functions, so that tests run the same ones.
 
-mod boards;
 mod command;
 mod cycles;
+mod dashboard_contents;
 pub mod dashboards;
-mod footprint;
+mod dependency_limits;
 pub mod manual;
 pub mod openapi;
 mod panels;

@@ -34,11 +34,11 @@ pub(crate) struct Panel {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum PanelKind {
     /// One large number.
-    Figure,
+    Stat,
     /// Lines over time.
-    Lines,
+    TimeSeries,
     /// A row for each node or alert, as it is now.
-    Rows,
+    Table,
 }
 
 #[derive(Debug)]
@@ -63,21 +63,21 @@ impl Panel {
 
     /// One whole number as it is now, in a colour that judges nothing. While no node answers there is none, although
     /// rates and defaults would still give one.
-    pub(crate) fn figure(title: &'static str, expression: &str) -> Self {
+    pub(crate) fn stat(title: &'static str, expression: &str) -> Self {
         let current = format!("({expression}) and on () max(up{{job=\"tally\"}}) == 1");
-        let mut panel = Self::new(title, PanelKind::Figure, (4, 4)).query(&current, "");
+        let mut panel = Self::new(title, PanelKind::Stat, (4, 4)).query(&current, "");
         panel.thresholds = vec![(None, "blue")];
         panel.decimals(0)
     }
 
     /// Lines over time, two panels a row.
-    pub(crate) const fn lines(title: &'static str) -> Self {
-        Self::new(title, PanelKind::Lines, (12, 8))
+    pub(crate) const fn time_series(title: &'static str) -> Self {
+        Self::new(title, PanelKind::TimeSeries, (12, 8))
     }
 
     /// A table of current values, over the whole width.
-    pub(crate) const fn rows(title: &'static str) -> Self {
-        Self::new(title, PanelKind::Rows, (GRID_WIDTH, 6))
+    pub(crate) const fn table(title: &'static str) -> Self {
+        Self::new(title, PanelKind::Table, (GRID_WIDTH, 6))
     }
 
     /// Adds an expression. `name` may use labels, as `{{instance}}`.
@@ -119,30 +119,30 @@ impl Panel {
 
     fn json(&self, id: usize, (x, y): (u64, u64)) -> Value {
         let (w, h) = self.size;
-        let is_table = self.kind == PanelKind::Rows;
+        let is_table = self.kind == PanelKind::Table;
         let targets = self.queries.iter().zip('A'..='Z').map(|(query, ref_id)| {
             json!({
                 "refId": ref_id.to_string(),
                 "expr": query.expression,
                 "legendFormat": query.name,
-                "instant": self.kind != PanelKind::Lines,
-                "range": self.kind == PanelKind::Lines,
+                "instant": self.kind != PanelKind::TimeSeries,
+                "range": self.kind == PanelKind::TimeSeries,
                 "format": if is_table { "table" } else { "time_series" },
             })
         });
         json!({
             "id": id,
             "type": match self.kind {
-                PanelKind::Figure => "stat",
-                PanelKind::Lines => "timeseries",
-                PanelKind::Rows => "table",
+                PanelKind::Stat => "stat",
+                PanelKind::TimeSeries => "timeseries",
+                PanelKind::Table => "table",
             },
             "title": self.title,
             "description": self.description,
             "gridPos": { "x": x, "y": y, "w": w, "h": h },
             "datasource": { "type": "prometheus", "uid": "${datasource}" },
             "fieldConfig": { "defaults": self.field_defaults(), "overrides": self.column_overrides() },
-            "options": if self.kind == PanelKind::Figure {
+            "options": if self.kind == PanelKind::Stat {
                 json!({ "colorMode": "background", "reduceOptions": { "calcs": ["last"] } })
             } else {
                 json!({})
@@ -155,7 +155,7 @@ impl Panel {
 
     /// How values are shown. A figure without a value is red.
     fn field_defaults(&self) -> Value {
-        if self.kind != PanelKind::Figure {
+        if self.kind != PanelKind::Stat {
             return json!({ "unit": self.unit });
         }
         let thresholds = self.thresholds.iter();
@@ -174,7 +174,7 @@ impl Panel {
 
     /// Names the columns of a table, and hides those without information.
     fn column_overrides(&self) -> Vec<Value> {
-        if self.kind != PanelKind::Rows {
+        if self.kind != PanelKind::Table {
             return Vec::new();
         }
         let hidden = ["Time", "job", "__name__"].map(|column| {

@@ -13,7 +13,7 @@ use serde_json::Value;
 use crate::command::stdout_of;
 use crate::cycles;
 use crate::dashboards::json_array;
-use crate::footprint;
+use crate::dependency_limits;
 
 /// The crates that must be `no_std`, which keeps out clocks, sockets, files, threads and random
 /// order.
@@ -52,7 +52,7 @@ pub fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
         problems.extend(missing_sources(&path, &text, &sources));
     }
     problems.extend(cycles::problems(&sources)?);
-    problems.extend(footprint::problems(root)?);
+    problems.extend(dependency_limits::problems(root)?);
     Ok(problems)
 }
 

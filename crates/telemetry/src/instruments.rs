@@ -32,7 +32,7 @@ pub struct Gauge(IntGauge);
 
 /// The current value of a duration or a time, in seconds.
 #[derive(Debug, Clone)]
-pub struct Seconds(Float);
+pub struct DurationGauge(Float);
 
 /// A distribution of durations.
 #[derive(Debug, Clone)]
@@ -83,7 +83,7 @@ impl Gauge {
     }
 }
 
-impl Seconds {
+impl DurationGauge {
     /// Sets a duration.
     pub fn set(&self, duration: Duration) {
         self.0.set(duration.as_secs_f64());
@@ -157,8 +157,8 @@ impl Builder<'_> {
         self.register(IntGauge::new(name, help)).map(Gauge)
     }
 
-    pub(crate) fn seconds(&self, name: &str, help: &str) -> Result<Seconds, MetricsError> {
-        self.register(Float::new(name, help)).map(Seconds)
+    pub(crate) fn seconds(&self, name: &str, help: &str) -> Result<DurationGauge, MetricsError> {
+        self.register(Float::new(name, help)).map(DurationGauge)
     }
 
     pub(crate) fn timer(&self, name: &str, help: &str) -> Result<Timer, MetricsError> {
@@ -223,7 +223,7 @@ impl Builder<'_> {
         values: &[&str],
         help: &str,
     ) -> Result<NamedGauge, MetricsError> {
-        let NamedGauge(family) = self.info(name, &[label], help)?;
+        let NamedGauge(family) = self.empty_gauge(name, &[label], help)?;
         for value in values {
             family.with_label_values(&[value]);
         }
@@ -231,7 +231,7 @@ impl Builder<'_> {
     }
 
     /// A gauge whose labels' values become known later; it has no series until then.
-    pub(crate) fn info(
+    pub(crate) fn empty_gauge(
         &self,
         name: &str,
         labels: &[&str],
