@@ -34,12 +34,12 @@ pub enum CodecError {
 /// A decoded log entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DecodedEntry {
-    /// The command for the ledger. If there is `work`, it is an empty note, which the ledger
-    /// refuses. Releases without headquarters refuse it as well, so the state without leaves stays
-    /// the same on all nodes.
+    /// The command for the ledger. If there is one for headquarters, this is an empty note, which
+    /// the ledger refuses. Releases without headquarters refuse it as well, so the state without
+    /// leaves stays the same on all nodes.
     pub command: Command,
     /// The command for headquarters, if there is one.
-    pub work: Option<Bytes>,
+    pub headquarters: Option<Bytes>,
     /// The rule level for the entries after this one, if this one raises it.
     pub rule_level: Option<RuleLevel>,
 }
@@ -109,7 +109,7 @@ pub fn read(bytes: Bytes) -> Result<DecodedEntry, CodecError> {
             at: UnixMillis::new(message.at_unix_ms),
             act,
         },
-        work: Some(message.work).filter(|work| !work.is_empty()),
+        headquarters: Some(message.work).filter(|work| !work.is_empty()),
         rule_level: Some(RuleLevel::new(message.rule_level))
             .filter(|level| *level > RuleLevel::FIRST),
     })
@@ -184,7 +184,7 @@ mod tests {
         assert_eq!(bytes, Bytes::from_static(b"\x08\x01\x12\x00\x22\x02{}"));
         let logged = read(bytes).unwrap();
         assert_eq!(logged.command, Command::note(UnixMillis::new(1), *b""));
-        assert_eq!(logged.work.as_deref(), Some(&b"{}"[..]));
+        assert_eq!(logged.headquarters.as_deref(), Some(&b"{}"[..]));
     }
 
     /// A release without rule levels also sees an empty note here.
@@ -194,7 +194,7 @@ mod tests {
         let bytes = encode_raising(empty.clone(), RuleLevel::new(1)).unwrap();
         assert_eq!(bytes, Bytes::from_static(b"\x08\x01\x12\x00\x28\x01"));
         let logged = read(bytes).unwrap();
-        assert_eq!((logged.command, logged.work), (empty.clone(), None));
+        assert_eq!((logged.command, logged.headquarters), (empty.clone(), None));
         assert_eq!(logged.rule_level, Some(RuleLevel::new(1)));
         assert_eq!(read(encode(empty).unwrap()).unwrap().rule_level, None);
     }

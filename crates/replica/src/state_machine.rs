@@ -131,7 +131,7 @@ fn apply<S: State>(state: &S, entries: Vec<Entry>) -> io::Result<Step> {
                 if let Some(level) = entry.rule_level {
                     overlay.absorb(raise_rule_level(&overlay, level)?);
                 }
-                match entry.work {
+                match entry.headquarters {
                     None => Reply::Outcome(outcome),
                     Some(work) => {
                         let (answer, changes) =
