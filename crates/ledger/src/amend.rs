@@ -31,10 +31,8 @@ pub(crate) fn record<T: Tables>(
 ) -> Result<Outcome, ApplyError> {
     let mut amendments = rows::AMENDMENTS.get(draft)?.unwrap_or_default();
     if amendments.len() >= Amend::MAX_LEAVES {
-        return Err(bad_amendment(format!(
-            "an election has at most {} amendments",
-            Amend::MAX_LEAVES
-        )));
+        let what = format!("an election has at most {} amendments", Amend::MAX_LEAVES);
+        return Err(bad_amendment(what));
     }
     let view = View::new(&*draft);
     let old_rules = view.rules()?.ok_or(Refusal::NoManifest)?;
@@ -42,9 +40,8 @@ pub(crate) fn record<T: Tables>(
     let (mut rules, mut edits) = (old_rules.clone(), view.edits()?);
     let mut old_texts = Vec::new();
     for edit in &amend.edits {
-        let applied_edit = edit
-            .apply(&mut rules, &mut roster, &edits)
-            .map_err(bad_amendment)?;
+        let applied_edit = edit.apply(&mut rules, &mut roster, &edits);
+        let applied_edit = applied_edit.map_err(bad_amendment)?;
         old_texts.push(applied_edit.before.clone());
         edits.push(applied_edit);
     }
@@ -62,8 +59,7 @@ pub(crate) fn record<T: Tables>(
     }
     amendments.push((leaf.index, old_texts));
     draft.set(rows::AMENDMENTS, amendments);
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 /// Records the amendments among the files of a recovering manifest, directly after it. A report between the two could
@@ -105,9 +101,8 @@ fn widen_sums<T: Tables>(
     rules: &Rules,
 ) -> Result<(), ApplyError> {
     if rows::FIRST_CLOSE.get(draft)?.is_some() {
-        return Err(bad_amendment(
-            "the night is closed, so no candidate can be added",
-        ));
+        let what = "the night is closed, so no candidate can be added";
+        return Err(bad_amendment(what));
     }
     let mut canaries = Vec::new();
     for (id, sheet) in rows::SHEETS.all(draft)? {
@@ -121,13 +116,8 @@ fn widen_sums<T: Tables>(
             canaries.push((unit, worksheet, sheet.standing()));
         }
     }
-    let heads = canaries
-        .iter()
-        .map(|(unit, worksheet, standing)| CountedHead {
-            unit,
-            worksheet,
-            standing: *standing,
-        });
+    let heads = canaries.iter();
+    let heads = heads.map(|(unit, figures, standing)| CountedHead::new(unit, figures, *standing));
     for head in heads.clone() {
         sums::replace_unit(draft, old_rules, Some(head), None)?;
     }

@@ -23,7 +23,7 @@ use crate::draft::Draft;
 use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, Counts, HeadRow, OtherRecords, RivalStanding, SheetRow, Signer};
 use crate::second_entry;
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{Fault, Table, Tables, corrupt};
 use sums::CountedHead;
 
 /// Writes a unit's sheet with its review reasons and its agreeing second entries recomputed. Then it updates
@@ -62,36 +62,25 @@ pub(crate) fn update_changed_unit<T: Tables>(
     let hashes = |figures| CountHashes::new(rules.of_unit(unit), figures);
     let (new_hashes, old_hashes) = (figures.map(hashes), old_figures.as_ref().map(hashes));
     if !is_same_head {
-        let head = sheet.head.as_ref().map(|row| row.head.index);
-        replace_hashes(
-            draft,
-            &unit.id,
-            old_hashes.as_ref(),
-            new_hashes.as_ref().zip(head),
-        );
+        let new_rows = new_hashes.as_ref().zip(sheet.head().map(|head| head.index));
+        replace_hashes(draft, &unit.id, old_hashes.as_ref(), new_rows);
     }
 
     let hash = new_hashes.and_then(|it| it.all);
     let duplicates = count_hashes::duplicates(draft, &unit.id, hash)?;
     let new_sheet = reassess(draft, unit, rules, sheet, figures, &duplicates)?;
-    let states = (
-        UnitState::from_sheet(&old_sheet),
-        UnitState::from_sheet(&new_sheet),
-    );
+    let [before, after] = [&old_sheet, &new_sheet].map(UnitState::from_sheet);
     draft.put(rows::SHEETS, &unit.id, new_sheet);
-    draft.set_states(&unit.id, states.0, states.1);
-    update_counts(draft, states.0.standing, states.1.standing)?;
+    draft.set_states(&unit.id, before, after);
+    update_counts(draft, before.standing, after.standing)?;
     let old_figures = if is_same_head {
         figures
     } else {
         old_figures.as_ref()
     };
-    sums::replace_unit(
-        draft,
-        rules,
-        counted_head(old_unit, old_figures, states.0),
-        counted_head(unit, figures, states.1),
-    )?;
+    let old_head = old_figures.map(|it| CountedHead::new(old_unit, it, before.standing));
+    let new_head = figures.map(|it| CountedHead::new(unit, it, after.standing));
+    sums::replace_unit(draft, rules, old_head, new_head)?;
     if !is_same_head {
         let old_hash = old_hashes.and_then(|it| it.all);
         let old_duplicates = count_hashes::duplicates(draft, &unit.id, old_hash)?;
@@ -99,19 +88,6 @@ pub(crate) fn update_changed_unit<T: Tables>(
         update_duplicates(draft, rules, hash, duplicates)?;
     }
     Ok(())
-}
-
-/// What counts for a unit, if it has figures.
-fn counted_head<'c>(
-    unit: &'c Unit,
-    worksheet: Option<&'c Worksheet>,
-    state: UnitState,
-) -> Option<CountedHead<'c>> {
-    worksheet.map(|worksheet| CountedHead {
-        unit,
-        worksheet,
-        standing: state.standing,
-    })
 }
 
 /// Whether the head stays the same, and the old head's figures if it does not.
@@ -183,45 +159,40 @@ fn reassess<T: Tables>(
     let (Some(head), Some(worksheet)) = (&sheet.head, figures) else {
         return Ok(sheet);
     };
+    let mut reasons = ReviewReasons::default();
+    let head_index = head.head.index;
+    for finding in caucus::findings(unit, rules, worksheet) {
+        if finding.severity() == Severity::Error {
+            reasons.raise(finding.code, head_index);
+        }
+    }
+    if !added_groups::missed_groups(draft, unit, rules, worksheet)?.is_empty() {
+        reasons.raise(FindingCode::MissingGroup, head_index);
+    }
+    for (_, duplicate) in duplicates {
+        let later = head_index.max(*duplicate);
+        reasons.raise(FindingCode::DuplicateRow, later);
+    }
+    let head_keys = second_entry::keys_of(&head.signers);
+    if let Some(leaf) = second_entry::last_theft_revocation(draft, head_keys)? {
+        reasons.raise(FindingCode::KeyDoubted, leaf);
+    }
+    if let Some(leaf) = sheet.asked_by {
+        reasons.raise(FindingCode::Asked, leaf);
+    }
+    if let Some(leaf) = sheet.held_by {
+        reasons.raise(FindingCode::HeldByReview, leaf);
+    }
     let mut comparison = Comparison {
         unit,
         head,
         worksheet,
-        reasons: ReviewReasons::default(),
+        reasons,
         confirmations: Vec::new(),
     };
-    let head_index = head.head.index;
-    for finding in caucus::findings(unit, rules, worksheet) {
-        if finding.severity() == Severity::Error {
-            comparison.reasons.raise(finding.code, head_index);
-        }
-    }
-    if !added_groups::missed_groups(draft, unit, rules, worksheet)?.is_empty() {
-        comparison
-            .reasons
-            .raise(FindingCode::MissingGroup, head_index);
-    }
-    for (_, duplicate) in duplicates {
-        let later = head_index.max(*duplicate);
-        comparison.reasons.raise(FindingCode::DuplicateRow, later);
-    }
-    let head_keys = second_entry::keys_of(&head.signers);
-    if let Some(leaf) = second_entry::last_theft_revocation(draft, head_keys)? {
-        comparison.reasons.raise(FindingCode::KeyDoubted, leaf);
-    }
-    if let Some(leaf) = sheet.asked_by {
-        comparison.reasons.raise(FindingCode::Asked, leaf);
-    }
-    if let Some(leaf) = sheet.held_by {
-        comparison.reasons.raise(FindingCode::HeldByReview, leaf);
-    }
     comparison.compare_rivals(draft)?;
     comparison.compare_attests(draft, rules)?;
-    let Comparison {
-        mut reasons,
-        mut confirmations,
-        ..
-    } = comparison;
+    let (mut reasons, mut confirmations) = (comparison.reasons, comparison.confirmations);
     confirmations.sort_unstable();
     sheet.confirmations = confirmations;
 
@@ -237,7 +208,7 @@ fn reassess<T: Tables>(
         }
     }
     sheet.accepted_by = settlements.values().copied().max();
-    sheet.held_for = reasons.open_codes(&settlements);
+    sheet.held_for = reasons.into_open_codes(&settlements);
     Ok(sheet)
 }
 
@@ -252,16 +223,10 @@ impl ReviewReasons {
     }
 
     /// The codes that no review has settled since they were raised, ascending.
-    fn open_codes(&self, settlements: &BTreeMap<FindingCode, LeafIndex>) -> Vec<FindingCode> {
-        self.0
-            .iter()
-            .filter(|(code, raised_at)| {
-                settlements
-                    .get(code)
-                    .is_none_or(|review| review < raised_at)
-            })
-            .map(|(code, _)| *code)
-            .collect()
+    fn into_open_codes(self, settlements: &BTreeMap<FindingCode, LeafIndex>) -> Vec<FindingCode> {
+        let mut open = self.0;
+        open.retain(|code, raised_at| settlements.get(code).is_none_or(|it| *it < *raised_at));
+        open.into_keys().collect()
     }
 }
 
@@ -344,12 +309,8 @@ fn update_counts<T: Tables>(
         return Ok(());
     }
     let counts = rows::COUNTS.get(draft)?.unwrap_or_default();
-    put_counts(
-        draft,
-        counts
-            .minus_unit(before)
-            .and_then(|counts| counts.plus_unit(after)),
-    )
+    let counts = counts.minus_unit(before).and_then(|it| it.plus_unit(after));
+    put_counts(draft, counts)
 }
 
 /// Updates the count of disputed units when a unit gets its first open dispute or loses its last.
@@ -358,18 +319,12 @@ pub(crate) fn count_disputed<T: Tables>(
     adjust: impl Fn(u64) -> Option<u64>,
 ) -> Result<(), Fault> {
     let counts = rows::COUNTS.get(draft)?.unwrap_or_default();
-    let disputed = adjust(counts.disputed);
-    put_counts(
-        draft,
-        disputed.map(|disputed| Counts { disputed, ..counts }),
-    )
+    let counts = adjust(counts.disputed).map(|disputed| Counts { disputed, ..counts });
+    put_counts(draft, counts)
 }
 
 fn put_counts<T: Tables>(draft: &mut Draft<'_, T>, counts: Option<Counts>) -> Result<(), Fault> {
-    let counts = counts.ok_or(Fault::Corrupt {
-        table: Table::Meta,
-        what: "a count is below zero",
-    })?;
+    let counts = counts.ok_or(corrupt(Table::Meta, "a count is below zero"))?;
     draft.set(rows::COUNTS, counts);
     Ok(())
 }

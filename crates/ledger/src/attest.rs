@@ -47,8 +47,7 @@ pub(crate) fn record<T: Tables>(
     draft.add_event(&unit.id, UnitEvent::Attested);
     let sheet = rows::sheet(draft, &unit.id)?;
     assess::update(draft, &unit, &rules, sheet, None)?;
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 /// Limits a signer to as many entries as a chair may send rivals. Each one overtakes a waiting decision, and may be

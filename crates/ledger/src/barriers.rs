@@ -50,7 +50,7 @@ pub(crate) fn newest<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafInd
 fn newest_hold<T: Tables>(tables: &T) -> Result<Option<LeafIndex>, Fault> {
     let mut newest = None;
     for (scope, _) in rows::GATES.all(tables)? {
-        for (index, ()) in rows::TRAILS.with_prefix(tables, &scope)? {
+        for index in rows::trail(tables, &scope)? {
             if Some(index) > newest && matches!(*rows::parsed_leaf(tables, index)?, Leaf::Hold(_)) {
                 newest = Some(index);
             }
@@ -64,7 +64,7 @@ fn certification_barrier<T: Tables>(
     tables: &T,
     totals: LeafIndex,
 ) -> Result<Option<LeafIndex>, Fault> {
-    let end = rows::FRONTIER.get(tables)?.unwrap_or_default().size().get();
+    let end = rows::next_index(tables)?.get();
     for index in (totals.get()..end).rev().map(LeafIndex::new) {
         let changes = rows::UNIT_CHANGES.get(tables, &index)?.unwrap_or_default();
         if changes.iter().any(changes_review)

@@ -16,11 +16,7 @@ pub(crate) fn newest<T: Tables>(
     if rows::FIRST_CLOSE.get(tables)?.is_none() {
         return Ok(None);
     }
-    for (leaf, ()) in rows::TRAILS
-        .with_prefix(tables, &Scope::All)?
-        .into_iter()
-        .rev()
-    {
+    for leaf in rows::trail(tables, &Scope::All)?.into_iter().rev() {
         if let Some((signed_at, totals)) = read_at(tables, leaf)? {
             return Ok(Some((leaf, signed_at, totals)));
         }
@@ -34,10 +30,10 @@ pub(crate) fn read_at<T: Tables>(
     leaf: LeafIndex,
 ) -> Result<Option<(UnixSeconds, LeafIndex)>, Fault> {
     if let Leaf::Close(close) = &*rows::parsed_leaf(tables, leaf)?
-        && let Some(totals_ref) = close.certified()
-        && has_totals(tables, &totals_ref, leaf)?
+        && let Some(totals) = close.certified()
+        && has_totals(tables, &totals, leaf)?
     {
-        return Ok(Some((close.header.time, totals_ref.index)));
+        return Ok(Some((close.header.time, totals.index)));
     }
     Ok(None)
 }
@@ -45,13 +41,10 @@ pub(crate) fn read_at<T: Tables>(
 /// Whether the log had these totals before the leaf `leaf`.
 pub(crate) fn has_totals<T: Tables>(
     tables: &T,
-    totals_ref: &CertifiedTotals,
+    totals: &CertifiedTotals,
     leaf: LeafIndex,
 ) -> Result<bool, Fault> {
-    Ok(totals_ref.index < leaf
-        && rows::LEAF_HASHES.get(tables, &totals_ref.hash)? == Some(totals_ref.index)
-        && matches!(
-            *rows::parsed_leaf(tables, totals_ref.index)?,
-            Leaf::Totals(_)
-        ))
+    Ok(totals.index < leaf
+        && rows::LEAF_HASHES.get(tables, &totals.hash)? == Some(totals.index)
+        && matches!(*rows::parsed_leaf(tables, totals.index)?, Leaf::Totals(_)))
 }

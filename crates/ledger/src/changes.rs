@@ -44,6 +44,9 @@ impl Changes {
     }
 }
 
+/// A changed row: its table, its key, and its value unless it is deleted.
+type RowBytes<'a> = (Table, &'a [u8], Option<&'a [u8]>);
+
 /// The digest before the first leaf and before the first command.
 pub const EMPTY_DIGEST: Hash = Hash::from_bytes([0; 32]);
 
@@ -51,44 +54,35 @@ pub const EMPTY_DIGEST: Hash = Hash::from_bytes([0; 32]);
 pub(crate) fn leaf_digest<'a>(
     previous: &Hash,
     index: LeafIndex,
-    rows: impl Iterator<Item = (Table, &'a [u8], Option<&'a [u8]>)>,
+    rows: impl Iterator<Item = RowBytes<'a>>,
 ) -> Hash {
     // The rows of a report take about six kilobytes.
     let mut bytes = Vec::with_capacity(8192);
     bytes.extend_from_slice(b"tally/leaf-digest/v1\0");
     bytes.extend_from_slice(previous.as_bytes());
     bytes.extend_from_slice(&index.get().to_be_bytes());
-    for (table, key, value) in rows {
-        put_row(&mut bytes, table, key, value);
-    }
-    merkle::sha256(&bytes)
+    hash_with_rows(bytes, rows)
 }
 
 /// The side digest after a command that changes `rows`, ascending.
-pub(crate) fn side_digest<'a>(
-    previous: &Hash,
-    rows: impl Iterator<Item = (Table, &'a [u8], Option<&'a [u8]>)>,
-) -> Hash {
+pub(crate) fn side_digest<'a>(previous: &Hash, rows: impl Iterator<Item = RowBytes<'a>>) -> Hash {
     let mut bytes = Vec::with_capacity(256);
     bytes.extend_from_slice(b"tally/side-digest/v1\0");
     bytes.extend_from_slice(previous.as_bytes());
-    for (table, key, value) in rows {
-        put_row(&mut bytes, table, key, value);
-    }
-    merkle::sha256(&bytes)
+    hash_with_rows(bytes, rows)
 }
 
-/// Appends one row in the form that the digests cover.
-fn put_row(bytes: &mut Vec<u8>, table: Table, key: &[u8], value: Option<&[u8]>) {
-    bytes.push(table.id());
-    put_with_length(bytes, key);
-    match value {
-        None => bytes.push(0),
-        Some(value) => {
-            bytes.push(1);
-            put_with_length(bytes, value);
+/// Appends the rows in the form that the digests cover, and hashes everything.
+fn hash_with_rows<'a>(mut bytes: Vec<u8>, rows: impl Iterator<Item = RowBytes<'a>>) -> Hash {
+    for (table, key, value) in rows {
+        bytes.push(table.id());
+        put_with_length(&mut bytes, key);
+        bytes.push(u8::from(value.is_some()));
+        if let Some(value) = value {
+            put_with_length(&mut bytes, value);
         }
     }
+    merkle::sha256(&bytes)
 }
 
 fn put_with_length(bytes: &mut Vec<u8>, data: &[u8]) {

@@ -71,18 +71,14 @@ pub(crate) fn derive_totals<T: Tables>(
         results: merkle::sha256(file.as_bytes()),
     };
     let text = Leaf::Totals(derived_totals).text();
+    let text = text.as_bytes();
     // A receipt for a leaf outside the grammar would not verify, and no page could show it.
-    if Leaf::parse_entry(text.as_bytes()).is_err() {
+    if Leaf::parse_entry(text).is_err() {
         let what = "the totals are longer than a leaf may be".into();
         return Err(Refusal::Malformed { line: 1, what }.into());
     }
-    let leaf = draft.append_leaf(
-        text.as_bytes(),
-        merkle::leaf_hash(text.as_bytes()),
-        &merkle::sha256(text.as_bytes()),
-    )?;
-    draft.seal_leaf(leaf.index)?;
-    Ok(())
+    let leaf = draft.append_leaf(text, merkle::leaf_hash(text), &merkle::sha256(text))?;
+    Ok(draft.seal_leaf(leaf.index)?)
 }
 
 fn totals_row(row: &ResultRow) -> TotalsRow {
@@ -148,26 +144,20 @@ fn write_salt(text: &mut String, act: &[u8]) {
 }
 
 fn write_rows(text: &mut String, results: &Results) {
-    let mut write_line = |text_line: core::fmt::Arguments<'_>| {
-        // Writing to a string does not fail.
-        let _ = text.write_fmt(format_args!("{text_line}\n"));
-    };
-    for row in &results.statewide {
-        write_line(format_args!("state {}", totals_row(row)));
-    }
-    for (district, rows) in &results.districts {
+    let mut write_area = |area: core::fmt::Arguments<'_>, rows: &[ResultRow]| {
         for row in rows {
-            write_line(format_args!("district {district} {}", totals_row(row)));
+            // Writing to a string does not fail.
+            let _ = writeln!(text, "{area} {}", totals_row(row));
         }
+    };
+    write_area(format_args!("state"), &results.statewide);
+    for (district, rows) in &results.districts {
+        write_area(format_args!("district {district}"), rows);
     }
     for (county, rows) in &results.counties {
-        for row in rows {
-            write_line(format_args!("county {county} {}", totals_row(row)));
-        }
+        write_area(format_args!("county {county}"), rows);
     }
     for (pool, rows) in &results.pools {
-        for row in rows {
-            write_line(format_args!("pool {pool} {}", totals_row(row)));
-        }
+        write_area(format_args!("pool {pool}"), rows);
     }
 }

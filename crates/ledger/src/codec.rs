@@ -14,7 +14,6 @@
 
 mod values;
 
-use alloc::string::String;
 use alloc::vec::Vec;
 
 pub(crate) use values::RawBytes;
@@ -135,20 +134,6 @@ impl Writer {
     fn blob(&mut self, value: &[u8]) -> &mut Self {
         self.length(value.len()).fixed(value)
     }
-
-    pub(crate) fn option<V>(
-        &mut self,
-        value: Option<V>,
-        write_some: impl FnOnce(&mut Self, V),
-    ) -> &mut Self {
-        match value {
-            None => {
-                self.byte(0);
-            }
-            Some(value) => write_some(self.byte(1), value),
-        }
-        self
-    }
 }
 
 /// Reads encoded values from the front of a row.
@@ -193,20 +178,11 @@ impl<'a> Reader<'a> {
 
     fn blob(&mut self) -> Result<&'a [u8], DecodeError> {
         let length = self.length()?;
-        let (bytes, rest) = self
-            .rest
-            .split_at_checked(length)
-            .ok_or("it ends too early")?;
-        self.rest = rest;
-        Ok(bytes)
+        self.rest.split_off(..length).ok_or("it ends too early")
     }
 
     pub(crate) fn text(&mut self) -> Result<&'a str, DecodeError> {
         as_text(self.blob()?)
-    }
-
-    pub(crate) fn string(&mut self) -> Result<String, DecodeError> {
-        self.text().map(String::from)
     }
 
     fn remaining(&mut self) -> &'a [u8] {
@@ -215,17 +191,6 @@ impl<'a> Reader<'a> {
 
     fn remaining_text(&mut self) -> Result<&'a str, DecodeError> {
         as_text(self.remaining())
-    }
-
-    pub(crate) fn option<V>(
-        &mut self,
-        read_some: impl FnOnce(&mut Self) -> Result<V, DecodeError>,
-    ) -> Result<Option<V>, DecodeError> {
-        match self.byte()? {
-            0 => Ok(None),
-            1 => read_some(self).map(Some),
-            _ => Err("an option that is neither 0 nor 1"),
-        }
     }
 }
 

@@ -52,23 +52,16 @@ pub enum Act {
 impl Command {
     /// A command that carries a signed note.
     pub fn note(at: UnixMillis, bytes: impl Into<Vec<u8>>) -> Self {
-        Self {
-            at,
-            act: Act::Note {
-                bytes: bytes.into(),
-            },
-        }
+        let bytes = bytes.into();
+        let act = Act::Note { bytes };
+        Self { at, act }
     }
 
     /// A command that carries a manifest and its files.
     pub fn manifest(at: UnixMillis, note: impl Into<Vec<u8>>, files: Vec<Vec<u8>>) -> Self {
-        Self {
-            at,
-            act: Act::Manifest {
-                note: note.into(),
-                files,
-            },
-        }
+        let note = note.into();
+        let act = Act::Manifest { note, files };
+        Self { at, act }
     }
 
     /// The exact bytes of the note it carries.

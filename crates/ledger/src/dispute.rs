@@ -53,8 +53,7 @@ pub(crate) fn dispute<T: Tables>(
         assess::count_disputed(draft, |count| count.checked_add(1))?;
     }
     draft.add_event(unit, UnitEvent::Disputed);
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 /// Closes a dispute.
@@ -63,9 +62,8 @@ pub(crate) fn answer<T: Tables>(
     act: &AuthenticAct,
     answer: &Answer,
 ) -> Result<Outcome, ApplyError> {
-    let index = rows::LEAF_HASHES
-        .get(draft, &answer.to)?
-        .ok_or(Refusal::UnknownTarget)?;
+    let index = rows::LEAF_HASHES.get(draft, &answer.to)?;
+    let index = index.ok_or(Refusal::UnknownTarget)?;
     let dispute_leaf = rows::parsed_leaf(draft, index)?;
     let Leaf::Dispute(dispute) = &*dispute_leaf else {
         return Err(Refusal::UnknownTarget.into());

@@ -7,6 +7,7 @@ use caucus::UnitId;
 use merkle::{Hash, LeafHash, LeafIndex, TreeSize};
 use receipt::leaf::Scope;
 
+use crate::apply_error::ApplyError;
 use crate::changes::{self, EMPTY_DIGEST};
 use crate::codec::RawBytes;
 use crate::intake::{self, AuthenticAct};
@@ -14,7 +15,7 @@ use crate::outcome::{Effect, LeafRef, Outcome};
 use crate::overlay::Overlay;
 use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, NamedRow, RowKey, TypedTable};
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::value::{Cacheable, Value};
 
 /// The overlay of one command. Its unsealed rows are those written since the last leaf was sealed; the next digest
@@ -51,10 +52,7 @@ impl<T: Tables> Draft<'_, T> {
         text_hash: &Hash,
     ) -> Result<LeafRef, Fault> {
         let mut frontier = rows::FRONTIER.get(self)?.unwrap_or_default();
-        let leaf = LeafRef {
-            index: LeafIndex::new(frontier.size().get()),
-            hash,
-        };
+        let leaf = LeafRef::new(LeafIndex::new(frontier.size().get()), hash);
         for node in frontier.push(leaf.hash) {
             self.put(rows::NODES, &(node.level, node.index), node.hash);
         }
@@ -73,6 +71,16 @@ impl<T: Tables> Draft<'_, T> {
             self.put(rows::SIGNER_IDS, &id, leaf.index);
         }
         Ok(leaf)
+    }
+
+    /// Seals the leaf of an act that took effect, and returns its outcome.
+    pub(crate) fn finish_act(
+        &mut self,
+        act: &AuthenticAct,
+        leaf: LeafRef,
+    ) -> Result<Outcome, ApplyError> {
+        self.seal_leaf(leaf.index)?;
+        Ok(self.applied_outcome(act, leaf)?)
     }
 
     /// The outcome of an act that took effect: its leaf, and the head of the unit that it is about.
@@ -121,11 +129,11 @@ impl<T: Tables> Draft<'_, T> {
     /// Ends a leaf: everything written since the previous one enters the digest under this index.
     pub(crate) fn seal_leaf(&mut self, index: LeafIndex) -> Result<(), Fault> {
         self.write_unit_changes(index)?;
-        let previous =
-            rows::leaf_digest(self, TreeSize::new(index.get()))?.ok_or(Fault::Corrupt {
-                table: Table::LeafDigest,
-                what: "the digest of the leaf before is missing",
-            })?;
+        let missing = corrupt(
+            Table::LeafDigest,
+            "the digest of the leaf before is missing",
+        );
+        let previous = rows::leaf_digest(self, TreeSize::new(index.get()))?.ok_or(missing)?;
         let digest = changes::leaf_digest(&previous, index, self.unsealed_rows());
         self.put(rows::LEAF_DIGESTS, &index, digest);
         self.seal();

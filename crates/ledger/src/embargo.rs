@@ -14,9 +14,8 @@ pub(crate) fn in_force<T: Tables>(tables: &T) -> Result<Option<LocalTime>, Fault
     let Some(release_time) = rules.as_deref().and_then(Rules::embargo) else {
         return Ok(None);
     };
-    let has_ended = rows::GATES
-        .get(tables, &Scope::All)?
-        .is_some_and(GateRow::was_released);
+    let gate = rows::GATES.get(tables, &Scope::All)?;
+    let has_ended = gate.is_some_and(GateRow::was_released);
     Ok((!has_ended).then(|| release_time.clone()))
 }
 
@@ -26,9 +25,8 @@ pub(crate) fn misplaced_reader<T: Tables>(
     tables: &T,
     leaf: &Leaf,
 ) -> Result<Option<Refusal>, Fault> {
-    let listed_key = leaf
-        .manifest()
-        .and_then(|it| it.keys_of(Role::Reader).next());
+    let manifest = leaf.manifest();
+    let listed_key = manifest.and_then(|it| it.keys_of(Role::Reader).next());
     let enrols_reader =
         matches!(leaf, Leaf::Enrol(enrol) if enrol.place == Place::Role(Role::Reader));
     let is_misplaced = (listed_key.is_some() || enrols_reader)

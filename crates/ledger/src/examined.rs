@@ -159,9 +159,8 @@ impl KnownKeys {
 
     /// The key with this text, or the reason why it may not be enrolled.
     pub(crate) fn get_or_parse(&self, vkey: &str) -> Result<VerifierKey, KeyError> {
-        self.named(vkey)
-            .cloned()
-            .map_or_else(|| VerifierKey::parse(vkey), Ok)
+        let known_key = self.named(vkey).cloned();
+        known_key.map_or_else(|| VerifierKey::parse(vkey), Ok)
     }
 
     fn put(&mut self, key: VerifierKey) {
@@ -194,11 +193,8 @@ impl KnownKeys {
 fn parse_note(bytes: &[u8]) -> Result<SignedNote, Refusal> {
     SignedNote::parse_within(bytes, LeafKind::limits(bytes)).map_err(|error| match error {
         NoteError::TooLarge { bytes, limit } => {
-            let to_u64 = |length| u64::try_from(length).unwrap_or(u64::MAX);
-            Refusal::TooLarge {
-                bytes: to_u64(bytes),
-                limit: to_u64(limit),
-            }
+            let [bytes, limit] = [bytes, limit].map(|it| u64::try_from(it).unwrap_or(u64::MAX));
+            Refusal::TooLarge { bytes, limit }
         }
         NoteError::Malformed { line, what } => Refusal::Malformed {
             line,

@@ -51,9 +51,7 @@ impl HeadChange<'_> {
             head: self.head,
             // A reviewer's question is about the old head and ends with it. A reviewer's hold ends only when a
             // reviewer settles it.
-            held_by: old_sheet
-                .held_by
-                .filter(|held_by| lifted_by.is_none_or(|review| review < *held_by)),
+            held_by: old_sheet.held_by.filter(|hold| lifted_by < Some(*hold)),
             published_change: if was_published {
                 Some(self.leaf)
             } else {

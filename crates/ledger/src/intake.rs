@@ -58,49 +58,33 @@ pub(crate) enum Admission {
 
 /// Runs the checks that all types of notes share.
 pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admission, Fault> {
+    let refuse = |refusal, head| Ok(Admission::Decided(Outcome::Refused { refusal, head }));
     let parsed = match examined.into_content() {
         Ok(parsed) => *parsed,
-        Err(unreadable) => {
-            return Ok(Admission::Decided(Outcome::Refused {
-                refusal: unreadable.refusal,
-                head: None,
-            }));
-        }
+        Err(unreadable) => return refuse(unreadable.refusal, None),
     };
     if let Some(what) = unsupported_syntax(tables, &parsed.leaf)? {
         // Nodes of earlier releases cannot read this note, so no node may record anything about it.
         let what = what.into();
-        let refusal = Refusal::Malformed { line: 1, what };
-        return Ok(Admission::Decided(Outcome::Refused {
-            refusal,
-            head: None,
-        }));
+        return refuse(Refusal::Malformed { line: 1, what }, None);
     }
     if let Some(refusal) = premature(tables, parsed.note.bytes())?
         && rows::rule_level(tables)? != RuleLevel::FIRST.get()
     {
-        let head = None;
-        return Ok(Admission::Decided(Outcome::Refused { refusal, head }));
+        return refuse(refusal, None);
     }
     if let Some(refusal) = misplaced_reader(tables, &parsed.leaf)? {
-        let head = None;
-        return Ok(Admission::Decided(Outcome::Refused { refusal, head }));
+        return refuse(refusal, None);
     }
     let unit = subject_unit(&parsed.leaf).cloned();
     let head = || rows::head_of(tables, unit.as_ref());
     if let Some(leaf) = rows::leaf_by_text(tables, &parsed.text_hash)? {
-        return Ok(Admission::Decided(Outcome::Recorded {
-            effect: Effect::AlreadyRecorded,
-            leaf,
-            head: head()?,
-        }));
+        let (effect, head) = (Effect::AlreadyRecorded, head()?);
+        return Ok(Admission::Decided(Outcome::Recorded { effect, leaf, head }));
     }
     match authenticate(tables, parsed) {
         Ok(act) => Ok(Admission::Authentic(Box::new(act))),
-        Err(ApplyError::Refused(refusal)) => {
-            let head = head()?;
-            Ok(Admission::Decided(Outcome::Refused { refusal, head }))
-        }
+        Err(ApplyError::Refused(refusal)) => refuse(refusal, head()?),
         Err(ApplyError::Fault(fault)) => Err(fault),
     }
 }
@@ -155,11 +139,7 @@ fn authenticate<T: Tables>(tables: &T, parsed: ParsedNote) -> Result<AuthenticAc
     check_unit(tables, &parsed.leaf)?;
     let signers = signers::check(tables, &parsed, first_manifest)?;
     // Totals have no header, and were refused with step 1.
-    let id = parsed
-        .leaf
-        .header()
-        .map(|header| header.id)
-        .ok_or(Refusal::WrongRole)?;
+    let id = parsed.leaf.header().ok_or(Refusal::WrongRole)?.id;
     Ok(AuthenticAct {
         note: parsed.note,
         leaf: parsed.leaf,
@@ -226,33 +206,19 @@ fn check_election<'l, T: Tables>(
     let (Some(election), Some(genesis)) = (rows::ELECTION.get(tables)?, rows::GENESIS.get(tables)?)
     else {
         let first_manifest = leaf.manifest().filter(|manifest| manifest.version == 1);
-        return first_manifest
-            .map(Some)
-            .ok_or_else(|| Refusal::NoManifest.into());
+        return Ok(Some(first_manifest.ok_or(Refusal::NoManifest)?));
     };
-    let Some(header) = leaf.header() else {
-        return Err(Refusal::WrongRole.into());
-    };
+    let header = leaf.header().ok_or(Refusal::WrongRole)?;
     if header.election != election {
-        let found = header.election.to_string();
-        return Err(Refusal::WrongElection {
-            expected: election.to_string(),
-            found,
-        }
-        .into());
+        let (expected, found) = (election.to_string(), header.election.to_string());
+        return Err(Refusal::WrongElection { expected, found }.into());
     }
     if header.genesis != Some(genesis) {
         // A rehearsal or another instance can have the same name. Only the genesis differs.
         let describe = |hash| alloc::format!("{election}, genesis {}", b64::encode_hash(hash));
-        let found = header
-            .genesis
-            .as_ref()
-            .map_or_else(|| "-".to_string(), describe);
-        return Err(Refusal::WrongElection {
-            expected: describe(&genesis),
-            found,
-        }
-        .into());
+        let (expected, found) = (describe(&genesis), header.genesis.as_ref());
+        let found = found.map_or_else(|| "-".to_string(), describe);
+        return Err(Refusal::WrongElection { expected, found }.into());
     }
     Ok(None)
 }

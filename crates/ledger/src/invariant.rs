@@ -96,10 +96,7 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
 fn read_files<T: Tables>(tables: &T) -> Result<BTreeMap<Hash, Vec<u8>>, Broken> {
     let files = rows::FILES.all(tables)?.into_iter();
     let files: BTreeMap<_, _> = files.map(|(hash, file)| (hash, file.0)).collect();
-    if files
-        .iter()
-        .any(|(hash, bytes)| merkle::sha256(bytes) != *hash)
-    {
+    if files.iter().any(|(hash, it)| merkle::sha256(it) != *hash) {
         return Err(violation(Table::File, "a file does not match its hash"));
     }
     Ok(files)
@@ -112,10 +109,8 @@ fn violation(table: Table, what: &'static str) -> Broken {
 /// All leaves in their order.
 fn read_leaves<T: Tables>(tables: &T) -> Result<Vec<Vec<u8>>, Broken> {
     let leaves = rows::LEAVES.all(tables)?;
-    let in_order = (0_u64..)
-        .zip(&leaves)
-        .all(|(position, (index, _))| index.get() == position);
-    if !in_order {
+    let indices = leaves.iter().map(|(index, _)| index.get());
+    if indices.zip(0..).any(|(index, position)| index != position) {
         return Err(violation(Table::Leaf, "the leaf numbers have a gap"));
     }
     Ok(leaves.into_iter().map(|(_, leaf)| leaf.0).collect())
@@ -128,26 +123,20 @@ fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Broken> {
     for (position, leaf) in (0_u64..).zip(leaves) {
         let hash = merkle::leaf_hash(leaf);
         if rows::LEAF_HASHES.get(tables, &hash)? != Some(LeafIndex::new(position)) {
-            return Err(violation(
-                Table::LeafHash,
-                "a leaf's hash does not point at it",
-            ));
+            let what = "a leaf's hash does not point at it";
+            return Err(violation(Table::LeafHash, what));
         }
         for node in frontier.push(hash) {
             node_count = node_count.saturating_add(1);
             if rows::NODES.get(tables, &(node.level, node.index))? != Some(node.hash) {
-                return Err(violation(
-                    Table::Node,
-                    "a node is not the hash of its children",
-                ));
+                let what = "a node is not the hash of its children";
+                return Err(violation(Table::Node, what));
             }
         }
     }
     if rows::FRONTIER.get(tables)?.unwrap_or_default() != frontier {
-        return Err(violation(
-            Table::Meta,
-            "the frontier does not match the leaves",
-        ));
+        let what = "the frontier does not match the leaves";
+        return Err(violation(Table::Meta, what));
     }
     if rows::NODES.all(tables)?.len() != node_count {
         return Err(violation(Table::Node, "there are nodes of missing leaves"));
@@ -159,14 +148,11 @@ fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Broken> {
 fn check_heads<T: Tables>(tables: &T) -> Result<(), Broken> {
     let sheets = rows::SHEETS.all(tables)?;
     let Some(roster) = View::new(tables).roster()? else {
-        return if sheets.is_empty() {
-            Ok(())
-        } else {
-            Err(violation(
-                Table::UnitSheet,
-                "there are reports before the first manifest",
-            ))
-        };
+        if sheets.is_empty() {
+            return Ok(());
+        }
+        let what = "there are reports before the first manifest";
+        return Err(violation(Table::UnitSheet, what));
     };
     let mut counted_heads = Vec::new();
     let mut counts = Counts::default();
@@ -178,23 +164,18 @@ fn check_heads<T: Tables>(tables: &T) -> Result<(), Broken> {
             continue;
         };
         // A closed or merged unit may have records, but no head.
-        let unit = roster.unit(&id).ok_or_else(|| {
-            violation(
-                Table::UnitSheet,
-                "a unit that is not on the roster has a head",
-            )
-        })?;
+        let Some(unit) = roster.unit(&id) else {
+            let what = "a unit that is not on the roster has a head";
+            return Err(violation(Table::UnitSheet, what));
+        };
         let head = row.head;
         let bytes = rows::leaf(tables, head.index)?.unwrap_or_default();
         if merkle::leaf_hash(&bytes) != head.hash {
-            return Err(violation(
-                Table::UnitSheet,
-                "a head's hash does not match its leaf",
-            ));
+            let what = "a head's hash does not match its leaf";
+            return Err(violation(Table::UnitSheet, what));
         }
         let worksheet = figures_of(tables, &id, row)?;
-        let standing = sheet.standing();
-        counted_heads.push((unit, worksheet, standing));
+        counted_heads.push((unit, worksheet, sheet.standing()));
     }
     let disputes = rows::DISPUTES.all(tables)?.into_iter();
     let open_disputes = disputes.filter(|(_, dispute)| dispute.answer.is_none());
@@ -214,31 +195,21 @@ fn check_sums<T: Tables>(
 ) -> Result<(), Broken> {
     let scale = Scale::of(roster.counties());
     if rows::SCALE.get(tables)?.as_ref() != Some(&scale) {
-        return Err(violation(
-            Table::Meta,
-            "the scale does not match the counties",
-        ));
+        let what = "the scale does not match the counties";
+        return Err(violation(Table::Meta, what));
     }
     let no_rules = || violation(Table::File, "there are reports without rules");
     let rules = rows::rules(tables)?.ok_or_else(no_rules)?;
-    let heads = counted_heads
+    let heads: Vec<_> = counted_heads
         .iter()
-        .map(|(unit, worksheet, standing)| CountedHead {
-            unit,
-            worksheet,
-            standing: *standing,
-        });
-    check_contest_sums(
-        tables,
-        &rules,
-        (roster, &scale),
-        &heads.clone().collect::<Vec<_>>(),
-    )?;
+        .map(|(unit, worksheet, standing)| CountedHead::new(unit, worksheet, *standing))
+        .collect();
+    check_contest_sums(tables, &rules, (roster, &scale), &heads)?;
     for contest_rules in rules.parts() {
         if let Some(contest) = contest_rules.contest() {
             let has_contest =
                 |head: &CountedHead<'_>| rules.of_unit(head.unit).part(contest.id).is_some();
-            let heads: Vec<_> = heads.clone().filter(has_contest).collect();
+            let heads: Vec<_> = heads.iter().copied().filter(has_contest).collect();
             check_contest_sums(tables, contest_rules, (roster, &scale), &heads)?;
         }
     }
@@ -262,10 +233,8 @@ fn check_contest_sums<T: Tables>(
             }
         }
         if totals::read(tables, (contest, basis))? != sums {
-            return Err(violation(
-                Table::CountyTotal,
-                "the sums do not match the heads",
-            ));
+            let what = "the sums do not match the heads";
+            return Err(violation(Table::CountyTotal, what));
         }
     }
     let mut held_units = HeldUnits::default();
@@ -281,10 +250,8 @@ fn check_contest_sums<T: Tables>(
         }
     }
     if totals::held_units(tables, contest)? != held_units {
-        return Err(violation(
-            Table::AreaHeld,
-            "the numbers of units under review do not match the heads",
-        ));
+        let what = "the numbers of units under review do not match the heads";
+        return Err(violation(Table::AreaHeld, what));
     }
     Ok(())
 }
@@ -308,24 +275,17 @@ fn figures_of<T: Tables>(tables: &T, unit: &UnitId, row: &HeadRow) -> Result<Wor
             }
             (HeadOrigin::Submitted | HeadOrigin::Taken | HeadOrigin::Adopted, _) => false,
         };
-    if is_valid {
-        Ok(rows::figures_of(tables, row)?)
-    } else {
-        Err(violation(
-            Table::UnitSheet,
-            "a head does not match its leaf",
-        ))
+    if !is_valid {
+        let what = "a head does not match its leaf";
+        return Err(violation(Table::UnitSheet, what));
     }
+    Ok(rows::figures_of(tables, row)?)
 }
 
 /// Whether every table derived from leaves has the same rows as the replayed one.
 fn check_same_rows<T: Tables>(tables: &T, replayed: &impl Tables) -> Result<(), Broken> {
     let row = |key: &[u8], value: &[u8]| Ok((key.to_vec(), value.to_vec()));
-    for table in Table::ALL
-        .iter()
-        .copied()
-        .filter(|table| table.origin() == Origin::Leaves)
-    {
+    for &table in Table::ALL.iter().filter(|it| it.origin() == Origin::Leaves) {
         let stored_rows = rows::scan(tables, table, &[], usize::MAX, row)?;
         let replayed_rows = rows::scan(replayed, table, &[], usize::MAX, row)?;
         if stored_rows != replayed_rows {

@@ -60,11 +60,10 @@ pub(crate) fn enrol<T: Tables>(
     let is_registrar = place == Place::Role(Role::Registrar);
     add_grant(draft, &enrol.key, place)?;
     // Replacing a registrar by a key that is a registrar already leaves one fewer.
-    if is_registrar && below_min_registrars(registrar_count(draft)?) {
-        return Err(Refusal::FewRegistrars.into());
+    if is_registrar {
+        check_registrars(draft, None)?;
     }
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 /// Revokes a key for every place, from the next leaf on. If it was stolen, its earlier signatures are in doubt, and the
@@ -81,8 +80,8 @@ pub(crate) fn revoke<T: Tables>(
         return Err(Refusal::UnknownTarget.into());
     }
     let was_registrar = row.grant(&Place::Role(Role::Registrar)).is_some();
-    if was_registrar && registrars_without(draft, key)? < MIN_REGISTRARS {
-        return Err(Refusal::FewRegistrars.into());
+    if was_registrar {
+        check_registrars(draft, Some(key))?;
     }
 
     let leaf = draft.append_note(act)?;
@@ -108,8 +107,7 @@ pub(crate) fn revoke<T: Tables>(
             }
         }
     }
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 /// Records the use of a spare key. Its first leaf suspends the chair's key, because from then on the two keys could be
@@ -122,21 +120,14 @@ pub(crate) fn record_spare_use<T: Tables>(
     if signer.slot != Some(Slot::B) {
         return Ok(());
     }
-    let spare = Place::Slot {
-        unit: unit.clone(),
-        slot: Slot::B,
-    };
     let Some(mut row) = rows::KEYS.get(draft, &signer.key)? else {
         return Ok(());
     };
-    if !row.mark_used(&spare) {
+    if !row.mark_used(&slot_place(unit, Slot::B)) {
         return Ok(());
     }
     draft.put(rows::KEYS, &signer.key, row);
-    let chair = Place::Slot {
-        unit: unit.clone(),
-        slot: Slot::A,
-    };
+    let chair = slot_place(unit, Slot::A);
     let name = slot_name(draft, unit, Slot::A)?;
     for (key, mut row) in rows::keys_named(draft, &name)? {
         if row.suspend(&chair) {
@@ -155,12 +146,13 @@ pub(crate) fn is_suspended<T: Tables>(
     let Some(slot) = signer.slot else {
         return Ok(false);
     };
-    let place = Place::Slot {
-        unit: unit.clone(),
-        slot,
-    };
     let row = rows::KEYS.shared(tables, &signer.key)?;
-    Ok(row.is_some_and(|row| row.is_suspended(&place)))
+    Ok(row.is_some_and(|row| row.is_suspended(&slot_place(unit, slot))))
+}
+
+pub(crate) fn slot_place(unit: &UnitId, slot: Slot) -> Place {
+    let unit = unit.clone();
+    Place::Slot { unit, slot }
 }
 
 /// The name of the key for a unit's slot.
@@ -177,9 +169,8 @@ pub(crate) fn add_grant<T: Tables>(
     place: Place,
 ) -> Result<(), Fault> {
     let name = KeyReference::from(key);
-    let mut row = rows::KEYS
-        .get(draft, &name)?
-        .unwrap_or_else(|| KeyRow::new(key.to_string()));
+    let row = rows::KEYS.get(draft, &name)?;
+    let mut row = row.unwrap_or_else(|| KeyRow::new(key.to_string()));
     row.activate_grant(place);
     draft.put(rows::KEYS, &name, row);
     Ok(())
@@ -198,28 +189,18 @@ pub(crate) fn end_grant<T: Tables>(
     Ok(())
 }
 
-/// The number of active registrars.
-pub(crate) fn registrar_count<T: Tables>(tables: &T) -> Result<usize, Fault> {
+/// Refuses a state with too few active registrars. The key `leaving` does not count.
+pub(crate) fn check_registrars<T: Tables>(
+    tables: &T,
+    leaving: Option<&KeyReference>,
+) -> Result<(), ApplyError> {
     let registrar = Place::Role(Role::Registrar);
-    let keys = rows::KEYS.all(tables)?;
-    Ok(keys
-        .iter()
-        .filter(|(_, row)| row.is_active(&registrar))
-        .count())
-}
-
-/// Whether these are fewer registrars than a note may leave.
-pub(crate) const fn below_min_registrars(registrars: usize) -> bool {
-    registrars < MIN_REGISTRARS
-}
-
-fn registrars_without<T: Tables>(tables: &T, key: &KeyReference) -> Result<usize, Fault> {
-    let registrar = Place::Role(Role::Registrar);
-    let keys = rows::KEYS.all(tables)?;
-    let other_keys = keys
-        .iter()
-        .filter(|(other, row)| other != key && row.is_active(&registrar));
-    Ok(other_keys.count())
+    let mut keys = rows::KEYS.all(tables)?;
+    keys.retain(|(key, row)| Some(key) != leaving && row.is_active(&registrar));
+    if keys.len() < MIN_REGISTRARS {
+        return Err(Refusal::FewRegistrars.into());
+    }
+    Ok(())
 }
 
 /// The key that a note replaces. It must have a grant for the place.
@@ -228,17 +209,9 @@ fn replaced_key<T: Tables>(
     reference: &KeyReference,
     place: &Place,
 ) -> Result<(KeyReference, KeyRow), ApplyError> {
-    let key = KeyReference {
-        id: reference.id,
-        name: reference.name.clone(),
-    };
-    let row = rows::KEYS
-        .get(tables, &key)?
-        .ok_or(Refusal::UnknownTarget)?;
-    if row.grant(place).is_none() {
-        return Err(Refusal::UnknownTarget.into());
-    }
-    Ok((reference.clone(), row))
+    let row = rows::KEYS.get(tables, reference)?;
+    let row = row.filter(|row| row.grant(place).is_some());
+    Ok((reference.clone(), row.ok_or(Refusal::UnknownTarget)?))
 }
 
 /// Whether the same public key has another name or another place.
@@ -280,27 +253,14 @@ impl KeyRow {
     /// Suspends the grant. Returns whether it was active until now.
     fn suspend(&mut self, place: &Place) -> bool {
         let mut grants = self.grants.iter_mut();
-        let active =
-            grants.find(|grant| grant.place == *place && grant.state == GrantState::Active);
-        match active {
-            Some(grant) => {
-                grant.state = GrantState::Suspended;
-                true
-            }
-            None => false,
-        }
+        let active = grants.find(|it| it.place == *place && it.state == GrantState::Active);
+        active.map(|it| it.state = GrantState::Suspended).is_some()
     }
 
     /// Marks the grant as used. Returns whether this was its first use.
     fn mark_used(&mut self, place: &Place) -> bool {
         let mut grants = self.grants.iter_mut();
         let unused = grants.find(|grant| grant.place == *place && grant.usage == Usage::Unused);
-        match unused {
-            Some(grant) => {
-                grant.usage = Usage::Used;
-                true
-            }
-            None => false,
-        }
+        unused.map(|it| it.usage = Usage::Used).is_some()
     }
 }

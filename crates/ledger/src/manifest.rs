@@ -23,8 +23,8 @@ use crate::examined::KnownKeys;
 use crate::intake::AuthenticAct;
 use crate::keys;
 use crate::outcome::Outcome;
-use crate::rows::{self, Area, GrantState, ManifestRow, VoucherRow};
-use crate::tables::{Fault, Table, Tables};
+use crate::rows::{self, Area, ManifestRow, VoucherRow};
+use crate::tables::{Fault, Table, Tables, corrupt};
 
 /// Puts a manifest version in force. `sent_files` are the files that came with it.
 pub(crate) fn put_in_force<T: Tables>(
@@ -50,9 +50,7 @@ pub(crate) fn put_in_force<T: Tables>(
     };
     change_keys(draft, &old_keys, &unique_keys(manifest, &roll)?)?;
     change_vouchers(draft, previous.as_ref(), &roll)?;
-    if keys::below_min_registrars(keys::registrar_count(draft)?) {
-        return Err(Refusal::FewRegistrars.into());
-    }
+    keys::check_registrars(draft, None)?;
     for (hash, bytes) in files.by_hash {
         draft.put(rows::FILES, &hash, RawBytes(bytes));
     }
@@ -66,8 +64,7 @@ pub(crate) fn put_in_force<T: Tables>(
         text_hash: act.text_hash,
     };
     draft.put(rows::MANIFESTS, &manifest.version, row);
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 /// Allows a later version that was signed before the night to be appended.
@@ -78,8 +75,7 @@ pub(crate) fn activate<T: Tables>(
 ) -> Result<Outcome, ApplyError> {
     let leaf = draft.append_note(act)?;
     draft.put(rows::ACTIVATIONS, &activate.manifest, leaf.index);
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 fn bad_manifest(what: impl Into<String>) -> ApplyError {
@@ -94,31 +90,25 @@ fn check_succession<T: Tables>(
     text_hash: &Hash,
 ) -> Result<(), ApplyError> {
     if previous.version.checked_add(1) != Some(manifest.version) {
-        return Err(bad_manifest(format!(
-            "version {} is in force",
-            previous.version
-        )));
+        let what = format!("version {} is in force", previous.version);
+        return Err(bad_manifest(what));
     }
-    let current_hash = rows::MANIFESTS
-        .get(draft, &previous.version)?
-        .map(|row| row.text_hash);
-    if manifest.previous != current_hash {
+    let current = rows::MANIFESTS.get(draft, &previous.version)?;
+    if manifest.previous != current.map(|row| row.text_hash) {
         return Err(bad_manifest("`previous` is not the version in force"));
     }
     if manifest.rules != previous.rules || manifest.roster != previous.roster {
         return Err(bad_manifest("rules and roster stay those of version 1"));
     }
     if manifest.kind != previous.kind {
-        return Err(bad_manifest(
-            "a rehearsal cannot become a live election, or the reverse",
-        ));
+        let what = "a rehearsal cannot become a live election, or the reverse";
+        return Err(bad_manifest(what));
     }
     let tree = rows::FRONTIER.get(draft)?.unwrap_or_default();
     match &manifest.recovered {
         Some(recovered) if recovered.size != tree.size() || recovered.root != tree.root() => {
-            return Err(bad_manifest(
-                "the recovered log is not the one before this leaf",
-            ));
+            let what = "the recovered log is not the one before this leaf";
+            return Err(bad_manifest(what));
         }
         Some(recovered) if recovered.origin != previous.origin => {
             return Err(bad_manifest("the recovered origin is not the one in force"));
@@ -207,18 +197,14 @@ impl Files {
             .map_err(|error| bad_manifest(format!("the roster: {error}")))?;
         let roll = Roll::parse(text(&manifest.roll.hash))
             .map_err(|error| bad_manifest(format!("the roll: {error}")))?;
-        if !policy_matches(
-            text(&manifest.receipt_policy),
-            &Policy::receipt_for(manifest),
-        ) {
-            return Err(bad_manifest(
-                "the receipt policy is not a majority of its nodes",
-            ));
+        let receipt_policy = Policy::receipt_for(manifest);
+        if !policy_matches(text(&manifest.receipt_policy), &receipt_policy) {
+            let what = "the receipt policy is not a majority of its nodes";
+            return Err(bad_manifest(what));
         }
         if !Policy::is_final_file(manifest, text(&manifest.final_policy)) {
-            return Err(bad_manifest(
-                "the final policy is not the strong quorum and an outside witness",
-            ));
+            let what = "the final policy is not the strong quorum and an outside witness";
+            return Err(bad_manifest(what));
         }
         roster
             .check(&rules)
@@ -239,13 +225,11 @@ fn policy_matches(file: &str, derived: &Policy) -> bool {
 }
 
 fn check_count(file: &str, stated: u64, found: usize) -> Result<(), ApplyError> {
-    if u64::try_from(found) == Ok(stated) {
-        Ok(())
-    } else {
-        Err(bad_manifest(format!(
-            "the {file} has {found} entries, not {stated}"
-        )))
+    if u64::try_from(found) != Ok(stated) {
+        let what = format!("the {file} has {found} entries, not {stated}");
+        return Err(bad_manifest(what));
     }
+    Ok(())
 }
 
 /// The roll with its keys and hashes parsed.
@@ -262,13 +246,11 @@ fn parse_roll(
     files: &Files,
 ) -> Result<ParsedRoll, ApplyError> {
     let check_unit = |unit: &UnitId| {
-        if files.roster.unit(unit).is_some() {
-            Ok(())
-        } else {
-            Err(bad_manifest(format!(
-                "the roll names `{unit}`, which the roster does not"
-            )))
+        if files.roster.unit(unit).is_none() {
+            let what = format!("the roll names `{unit}`, which the roster does not");
+            return Err(bad_manifest(what));
         }
+        Ok(())
     };
     let mut keys = Vec::new();
     for (unit, slot, vkey) in files.roll.keys() {
@@ -328,10 +310,8 @@ fn unique_keys(manifest: &Manifest, roll: &ParsedRoll) -> Result<Vec<ListedKey>,
     let mut public_keys = BTreeSet::new();
     for (key, _) in &listed_keys {
         if !public_keys.insert(*key.public_bytes()) {
-            return Err(bad_manifest(format!(
-                "the key of `{}` is listed twice",
-                key.name()
-            )));
+            let what = format!("the key of `{}` is listed twice", key.name());
+            return Err(bad_manifest(what));
         }
     }
     Ok(listed_keys)
@@ -344,10 +324,8 @@ fn keys_in_version<T: Tables>(
 ) -> Result<Vec<ListedKey>, Fault> {
     let mut chairs = Vec::new();
     for (unit, slot, vkey) in stored_roll(draft, manifest)?.keys() {
-        let key = VerifierKey::parse_enrolled(vkey).map_err(|_| Fault::Corrupt {
-            table: Table::File,
-            what: "a key of the roll does not parse",
-        })?;
+        let key = VerifierKey::parse_enrolled(vkey)
+            .map_err(|_| corrupt(Table::File, "a key of the roll does not parse"))?;
         chairs.push((unit.clone(), slot, key));
     }
     Ok(listed_keys(manifest, chairs))
@@ -366,10 +344,7 @@ fn listed_keys(
 }
 
 fn stored_roll<T: Tables>(draft: &Draft<'_, T>, manifest: &Manifest) -> Result<Roll, Fault> {
-    let corrupt = |what| Fault::Corrupt {
-        table: Table::File,
-        what,
-    };
+    let corrupt = |what| corrupt(Table::File, what);
     let bytes =
         rows::file(draft, &manifest.roll.hash)?.ok_or_else(|| corrupt("the roll is missing"))?;
     let text = core::str::from_utf8(&bytes).map_err(|_| corrupt("the roll is not text"))?;
@@ -393,16 +368,10 @@ fn change_keys<T: Tables>(
         let name = KeyReference::from(key);
         let vkey = key.to_string();
         let names_of_key = keys::public_part(&vkey).and_then(|public| names.get(public));
-        if let Some(other) = names_of_key
-            .into_iter()
-            .flatten()
-            .find(|other| **other != name)
-        {
-            let other = &other.name;
-            return Err(bad_manifest(format!(
-                "the key of `{}` is known as that of `{other}`",
-                name.name
-            )));
+        if let Some(other) = names_of_key.into_iter().flatten().find(|it| **it != name) {
+            let (name, other) = (&name.name, &other.name);
+            let what = format!("the key of `{name}` is known as that of `{other}`");
+            return Err(bad_manifest(what));
         }
         keys::add_grant(draft, key, place.clone())?;
     }
@@ -414,11 +383,7 @@ fn change_keys<T: Tables>(
 fn names_of_keys<T: Tables>(tables: &T) -> Result<BTreeMap<String, Vec<KeyReference>>, Fault> {
     let mut names: BTreeMap<String, Vec<KeyReference>> = BTreeMap::new();
     for (name, row) in rows::KEYS.all(tables)? {
-        let is_ended = row.revoked.is_none()
-            && row
-                .grants
-                .iter()
-                .all(|grant| grant.state == GrantState::Ended);
+        let is_ended = row.revoked.is_none() && !row.is_in_force();
         if let Some(public) = keys::public_part(&row.vkey.text).filter(|_| !is_ended) {
             names.entry(public.to_string()).or_default().push(name);
         }

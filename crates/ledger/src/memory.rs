@@ -45,32 +45,22 @@ impl Memory {
         }
         let rows = self.tables.entry(row.table).or_default();
         match row.value {
-            Some(value) => {
-                rows.insert(row.key, value);
-            }
-            None => {
-                rows.remove(&row.key);
-            }
-        }
+            Some(value) => rows.insert(row.key, value),
+            None => rows.remove(&row.key),
+        };
     }
 
     /// The rows of one table, in ascending order of keys.
     pub fn rows(&self, table: Table) -> impl Iterator<Item = (&[u8], &[u8])> {
-        self.tables
-            .get(&table)
-            .into_iter()
-            .flatten()
-            .map(|(key, value)| (key.as_slice(), &**value))
+        let rows = self.tables.get(&table).into_iter().flatten();
+        rows.map(|(key, value)| (key.as_slice(), &**value))
     }
 }
 
 impl Tables for Memory {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
-        Ok(self
-            .tables
-            .get(&table)
-            .and_then(|rows| rows.get(key))
-            .cloned())
+        let rows = self.tables.get(&table);
+        Ok(rows.and_then(|rows| rows.get(key)).cloned())
     }
 
     fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {

@@ -13,6 +13,18 @@ pub struct LeafRef {
     pub hash: LeafHash,
 }
 
+impl LeafRef {
+    pub(crate) const fn new(index: LeafIndex, hash: LeafHash) -> Self {
+        Self { index, hash }
+    }
+
+    /// This leaf as the head with the number `seq` in its unit's chain.
+    pub(crate) const fn to_head(self, seq: u64) -> Head {
+        let Self { index, hash } = self;
+        Head { index, hash, seq }
+    }
+}
+
 /// The current record of a unit. A client that corrects it takes `supersedes` and the next `seq` from here.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Head {

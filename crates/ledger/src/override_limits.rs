@@ -2,10 +2,9 @@
 
 use alloc::vec::Vec;
 
-use caucus::{Refusal, Standing, UnitId};
-use merkle::LeafIndex;
+use caucus::{Refusal, UnitId};
 use receipt::Leaf;
-use receipt::leaf::{Channel, Decision, KeyReference, Review, Scope};
+use receipt::leaf::{Channel, Decision, KeyReference, Review};
 
 use crate::apply_error::ApplyError;
 use crate::person::is_same_person;
@@ -24,12 +23,11 @@ pub(crate) fn check_operator<T: Tables>(
     if !RuleLevel::OTHERS_WORK.applies_with_safeguards(tables)? {
         return Ok(());
     }
+    let is_operator = |signer: &KeyReference| is_same_person(signer, key);
     let (mut entry_count, mut paper_entry) = (0_usize, None);
-    for index in trail(tables, unit)? {
+    for index in rows::unit_trail(tables, unit)? {
         if let Leaf::Attest(entry) = &*rows::parsed_leaf(tables, index)?
-            && signers_of_leaf(tables, index)?
-                .iter()
-                .any(|it| is_same_person(it, key))
+            && signers_of_leaf(tables, index)?.iter().any(is_operator)
         {
             entry_count = entry_count.saturating_add(1);
             paper_entry = paper_entry.max((entry.channel == Channel::Paper).then_some(index));
@@ -59,16 +57,12 @@ pub(crate) fn may_overturn_two_people<T: Tables>(
         return Ok(false);
     }
     let mut people: Vec<KeyReference> = Vec::new();
-    for index in trail(tables, &review.unit)? {
+    for index in rows::unit_trail(tables, &review.unit)? {
         let leaf = rows::parsed_leaf(tables, index)?;
         if leaf.unit() != Some(&review.unit) || matches!(*leaf, Leaf::Dispute(_)) {
             continue;
         }
-        let changes = rows::UNIT_CHANGES.get(tables, &index)?.unwrap_or_default();
-        if changes
-            .iter()
-            .any(|it| it.unit == review.unit && it.after.standing == Standing::Verified)
-        {
+        if rows::is_confirmed_after(tables, &review.unit, index)? {
             return Ok(true);
         }
         let signers = signers_of_leaf(tables, index)?;
@@ -82,9 +76,4 @@ pub(crate) fn may_overturn_two_people<T: Tables>(
         }
     }
     Ok(people.len() > 2 || rows::FIRST_CLOSE.get(tables)?.is_some())
-}
-
-fn trail<T: Tables>(tables: &T, unit: &UnitId) -> Result<impl Iterator<Item = LeafIndex>, Fault> {
-    let trail = rows::TRAILS.with_prefix(tables, &Scope::Unit(unit.clone()))?;
-    Ok(trail.into_iter().map(|(index, ())| index))
 }

@@ -1,7 +1,6 @@
 //! The state as it would be after an act that nobody has signed yet. Nothing here is recorded.
 
 use caucus::Refusal;
-use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::Scope;
 
@@ -57,10 +56,10 @@ pub fn as_if_each_decided<'a, 's, T: Tables>(
     release: Release,
 ) -> Result<Overlay<'a, T>, Fault> {
     let mut draft = Overlay::new(tables);
-    let next_index = rows::FRONTIER.get(&draft)?.unwrap_or_default().size();
+    let next_index = rows::next_index(&draft)?;
     for scope in scopes {
         let old_row = rows::GATES.get(&draft, scope)?;
-        let row = GateRow::following(old_row, release, LeafIndex::new(next_index.get()));
+        let row = GateRow::following(old_row, release, next_index);
         draft.put(rows::GATES, scope, row);
     }
     Ok(draft)

@@ -45,14 +45,12 @@ pub(crate) fn set<T: Tables>(
     let leaf = draft.append_note(act)?;
     let row = GateRow::following(old_gate, release, leaf.index);
     draft.put(rows::GATES, scope, row);
+    let event = match release {
+        Release::Released => UnitEvent::Released,
+        Release::Withheld => UnitEvent::Withheld,
+    };
     match scope {
-        Scope::Unit(unit) => draft.add_event(
-            unit,
-            match release {
-                Release::Released => UnitEvent::Released,
-                Release::Withheld => UnitEvent::Withheld,
-            },
-        ),
+        Scope::Unit(unit) => draft.add_event(unit, event),
         Scope::All | Scope::County(_) => draft.set_scope(scope.clone()),
     }
     draft.seal_leaf(leaf.index)?;

@@ -11,7 +11,7 @@ use crate::apply_error::ApplyError;
 use crate::draft::Draft;
 use crate::head::{HeadChange, ReviewedRivals};
 use crate::intake::AuthenticAct;
-use crate::outcome::{Head, Outcome};
+use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, CountKind, HeadOrigin, HeadRow, RecountRow};
 use crate::stray;
@@ -47,29 +47,20 @@ pub(crate) fn record<T: Tables>(
         adopted: count.adopt,
     };
     draft.put(rows::RECOUNTS, &(unit.id.clone(), leaf.index), row);
-    draft.add_event(
-        &unit.id,
-        match kind {
-            CountKind::Recanvass => UnitEvent::Recanvassed,
-            CountKind::Recount => UnitEvent::Recounted,
-        },
-    );
+    let event = match kind {
+        CountKind::Recanvass => UnitEvent::Recanvassed,
+        CountKind::Recount => UnitEvent::Recounted,
+    };
+    draft.add_event(&unit.id, event);
     if count.adopt == Answered::Yes {
-        let seq = old_sheet
-            .head()
-            .map_or(0, |head| head.seq)
-            .saturating_add(1);
+        let old_seq = old_sheet.head().map_or(0, |head| head.seq);
         draft.add_event(&unit.id, UnitEvent::Adopted);
         let change = HeadChange {
             unit: &unit,
             rules: &rules,
             old_sheet,
             head: Some(HeadRow {
-                head: Head {
-                    index: leaf.index,
-                    hash: leaf.hash,
-                    seq,
-                },
+                head: leaf.to_head(old_seq.saturating_add(1)),
                 figures: leaf.index,
                 origin: HeadOrigin::Adopted,
                 signers: act.signers.clone(),
@@ -80,6 +71,5 @@ pub(crate) fn record<T: Tables>(
         };
         change.apply(draft)?;
     }
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }

@@ -120,10 +120,8 @@ impl<'f, S: Absorb> Replay<'f, S> {
         let index = self.leaf_count;
         self.leaf_count = self.leaf_count.saturating_add(1);
         if let Ok(parsed_note) = leaf.content() {
-            let parsed = Arc::clone(&parsed_note.leaf);
-            self.cache
-                .get_mut()
-                .put(*leaf.leaf_hash().as_hash(), parsed);
+            let (hash, parsed) = (leaf.leaf_hash().as_hash(), Arc::clone(&parsed_note.leaf));
+            self.cache.get_mut().put(*hash, parsed);
         }
         let tables = CachedTables {
             tables: &self.state,
@@ -172,17 +170,13 @@ fn changes_of(
         if view.leaf(LeafIndex::new(index))?.as_deref() == Some(leaf.bytes()) {
             return Ok(None);
         }
-        return Err(refuse(
-            "differs from the leaf that is derived here".to_string(),
-        ));
+        let what = "differs from the leaf that is derived here";
+        return Err(refuse(what.to_string()));
     }
-    let files = match leaf.content() {
-        Ok(parsed_note) => parsed_note
-            .leaf
-            .manifest()
-            .map(|manifest| files_of(manifest, files)),
-        Err(_) => return Err(refuse(parse_error(leaf.bytes()))),
+    let Ok(parsed) = leaf.content() else {
+        return Err(refuse(parse_error(leaf.bytes())));
     };
+    let files = parsed.leaf.manifest().map(|it| files_of(it, files));
     // The time of a command is not in the log.
     let time = UnixMillis::default();
     let (outcome, changes) = apply_examined(tables, time, leaf, &files.unwrap_or_default())?;
@@ -206,11 +200,8 @@ fn parse_error(leaf: &[u8]) -> String {
 }
 
 fn files_of(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Vec<Vec<u8>> {
-    manifest
-        .named_files()
-        .iter()
-        .filter_map(|hash| files.get(hash).cloned())
-        .collect()
+    let file = |hash: &Hash| files.get(hash).cloned();
+    manifest.named_files().iter().filter_map(file).collect()
 }
 
 /// A state in memory that accepts every signature unchecked.

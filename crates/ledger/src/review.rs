@@ -15,14 +15,14 @@ use crate::assess;
 use crate::draft::Draft;
 use crate::head::{HeadChange, ReviewedRivals};
 use crate::intake::AuthenticAct;
-use crate::outcome::{Head, LeafRef, Outcome};
+use crate::outcome::{LeafRef, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{
     self, HeadOrigin, HeadRow, OtherRecords, RivalRow, RivalStanding, SheetRow, Signer,
 };
 use crate::second_entry;
 use crate::submit;
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{Table, Tables, corrupt};
 
 /// Applies a review.
 pub(crate) fn review<T: Tables>(
@@ -30,13 +30,12 @@ pub(crate) fn review<T: Tables>(
     act: &AuthenticAct,
     review: &Review,
 ) -> Result<Outcome, ApplyError> {
-    let (unit, sheet, head) = require_unit_head(draft, &review.unit, review.of)?;
+    let (unit, mut sheet, head) = require_unit_head(draft, &review.unit, review.of)?;
     match &review.decision {
         Decision::Accept => accept(draft, act, review, &unit, sheet),
         Decision::Take(leaf) => take(draft, act, &unit, sheet, &head, leaf),
         Decision::Ask | Decision::Hold => {
             let leaf = draft.append_note(act)?;
-            let mut sheet = sheet;
             if review.decision == Decision::Ask {
                 sheet.asked_by = Some(leaf.index);
                 draft.add_event(&unit.id, UnitEvent::Asked);
@@ -81,8 +80,7 @@ fn finish<T: Tables>(
 ) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     assess::update(draft, unit, &rules, sheet, None)?;
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 /// Makes the figures of another record the head.
@@ -105,11 +103,7 @@ fn take<T: Tables>(
         rules: &rules,
         old_sheet,
         head: Some(HeadRow {
-            head: Head {
-                index: leaf.index,
-                hash: leaf.hash,
-                seq: head.head.seq.saturating_add(1),
-            },
+            head: leaf.to_head(head.head.seq.saturating_add(1)),
             figures: taken.index,
             origin: HeadOrigin::Taken,
             signers,
@@ -120,8 +114,7 @@ fn take<T: Tables>(
     };
     draft.add_event(&unit.id, UnitEvent::Taken);
     change.apply(draft)?;
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 /// A record whose figures may become the head.
@@ -148,10 +141,7 @@ fn find_takable<T: Tables>(
         }));
     }
     let attests = rows::attests(draft, &unit.id)?;
-    let Some((signer, _)) = attests
-        .into_iter()
-        .find(|(_, leaf_index)| *leaf_index == index)
-    else {
+    let Some((signer, _)) = attests.into_iter().find(|(_, it)| *it == index) else {
         return Ok(None);
     };
     let content = rows::parsed_leaf(draft, index)?;
@@ -209,8 +199,7 @@ pub(crate) fn void<T: Tables>(
         reviewed_rivals: ReviewedRivals::All,
     };
     change.apply(draft)?;
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 /// Turns a rival into a head, with its own leaf and `seq`.
@@ -222,21 +211,13 @@ fn promote<T: Tables>(
 ) -> Result<HeadRow, ApplyError> {
     let content = rows::parsed_leaf(draft, index)?;
     let Leaf::Submission(submission) = &*content else {
-        return Err(Fault::Corrupt {
-            table: Table::Rival,
-            what: "a rival is not a submission",
-        }
-        .into());
+        return Err(corrupt(Table::Rival, "a rival is not a submission").into());
     };
     if let Some(predecessor) = submission.supersedes {
         submit::link_predecessor(draft, unit, predecessor)?;
     }
     Ok(HeadRow {
-        head: Head {
-            index,
-            hash: rival.hash,
-            seq: submission.seq,
-        },
+        head: LeafRef::new(index, rival.hash).to_head(submission.seq),
         figures: index,
         origin: HeadOrigin::Submitted,
         signers: rival.signers,

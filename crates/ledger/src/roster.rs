@@ -8,7 +8,7 @@ use alloc::string::String;
 
 use caucus::{Delegates, GroupId, Kind, MAX_DELEGATES, Refusal, Rules, Unit, UnitId};
 use merkle::LeafIndex;
-use receipt::leaf::{Amendment, RosterChange, Vouchers};
+use receipt::leaf::{Amendment, RosterChange, Scope, Vouchers};
 
 use crate::apply_error::ApplyError;
 use crate::assess;
@@ -17,7 +17,7 @@ use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, Area, RemovedRow, VoucherRow};
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{Fault, Table, Tables, corrupt};
 
 /// Applies an amendment.
 pub(crate) fn amend<T: Tables>(
@@ -57,8 +57,7 @@ pub(crate) fn add_vouchers<T: Tables>(
     for hash in &vouchers.hashes {
         draft.put(rows::VOUCHERS, &(unit.clone(), *hash), VoucherRow::Unused);
     }
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 pub(crate) fn bad_amendment(what: impl Into<String>) -> ApplyError {
@@ -70,12 +69,10 @@ fn require_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<Unit, ApplyError> 
     if let Some(unit) = rows::UNITS.get(tables, id)? {
         return Ok(unit);
     }
-    match rows::REMOVED_UNITS.get(tables, id)? {
-        Some(_) => Err(bad_amendment(format!(
-            "unit `{id}` was closed or merged before"
-        ))),
-        None => Err(Refusal::UnknownUnit { unit: id.clone() }.into()),
-    }
+    Err(match rows::REMOVED_UNITS.get(tables, id)? {
+        Some(_) => bad_amendment(format!("unit `{id}` was closed or merged before")),
+        None => Refusal::UnknownUnit { unit: id.clone() }.into(),
+    })
 }
 
 fn add<T: Tables>(
@@ -103,8 +100,7 @@ fn add<T: Tables>(
     draft.put(rows::UNITS, &unit.id, unit.clone());
     count_units(draft, unit, |count| count.checked_add(1))?;
     draft.add_event(&unit.id, UnitEvent::Added);
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 fn close<T: Tables>(
@@ -118,8 +114,7 @@ fn close<T: Tables>(
     let leaf = draft.append_note(act)?;
     remove(draft, &unit, leaf.index, None)?;
     draft.add_event(id, UnitEvent::Closed);
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 /// Merges two precincts of one county. A delegate's worth stays the same; only the number of delegates of the remaining
@@ -167,8 +162,7 @@ fn merge<T: Tables>(
     if sheet.head.is_some() {
         assess::update_changed_unit(draft, into, &merged, rules, sheet, None)?;
     }
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.finish_act(act, leaf)
 }
 
 /// Withdraws a group. From now on its non-zero cells are flagged on every sheet, but no sheet is refused for them.
@@ -189,9 +183,8 @@ fn withdraw<T: Tables>(
 
     let leaf = draft.append_note(act)?;
     draft.put(rows::WITHDRAWALS, group, leaf.index);
-    draft.set_scope(receipt::leaf::Scope::All);
-    draft.seal_leaf(leaf.index)?;
-    Ok(draft.applied_outcome(act, leaf)?)
+    draft.set_scope(Scope::All);
+    draft.finish_act(act, leaf)
 }
 
 fn require_no_head<T: Tables>(tables: &T, unit: &UnitId) -> Result<(), ApplyError> {
@@ -226,10 +219,7 @@ fn count_units<T: Tables>(
 ) -> Result<(), Fault> {
     let area = Area::from_kind(&unit.kind);
     let old_count = rows::AREA_UNITS.get(draft, &area)?.unwrap_or(0);
-    let count = adjust(old_count).ok_or(Fault::Corrupt {
-        table: Table::AreaUnits,
-        what: "a count is below zero",
-    })?;
+    let count = adjust(old_count).ok_or(corrupt(Table::AreaUnits, "a count is below zero"))?;
     draft.put(rows::AREA_UNITS, &area, count);
     Ok(())
 }

@@ -4,11 +4,11 @@ use alloc::vec::Vec;
 
 use caucus::{Kind, Rules, Slot, Unit, UnitId, Worksheet};
 use merkle::LeafIndex;
-use receipt::leaf::{AttestedFigures, KeyReference, Leaf, Scope};
+use receipt::leaf::{AttestedFigures, KeyReference, Leaf};
 
 use crate::person;
 use crate::rows::{self, Revocation, Signer};
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{Fault, Table, Tables, corrupt};
 
 /// Whether the two records have no signer in common. The chair's key and the spare count as one signer. So do the
 /// spare and the secretary's key, because the secretary may have the envelope with the spare.
@@ -64,11 +64,9 @@ pub(crate) fn differs_from(figures: &AttestedFigures, sheet: &Worksheet) -> bool
 /// Whether an attestation states enough to verify a head: all votes and delegates, and for a satellite also the
 /// attendees, because its delegates depend on them.
 pub(crate) fn can_confirm(figures: &AttestedFigures, unit: &Unit, rules: &Rules) -> bool {
+    let rules = rules.of_unit(unit);
     figures.is_complete()
-        && figures
-            .worksheet
-            .missing_groups(rules.of_unit(unit))
-            .is_empty()
+        && figures.worksheet.missing_groups(rules).is_empty()
         && match &unit.kind {
             Kind::Precinct { .. } => true,
             Kind::Satellite { .. } => figures.as_worksheet().is_some(),
@@ -87,16 +85,14 @@ pub(crate) fn compared_entries<T: Tables>(
 ) -> Result<Vec<(LeafIndex, AttestedFigures)>, Fault> {
     let mut entries = alloc::vec![newest];
     if rules.has_safeguards() && rules.embargo().is_some() && signer.slot == Some(Slot::S) {
-        let signed_ids = rows::SIGNER_IDS
-            .with_prefix(tables, &signer.key)?
-            .into_iter();
-        entries = signed_ids.map(|(_, leaf)| leaf).collect();
+        let signed_ids = rows::SIGNER_IDS.with_prefix(tables, &signer.key)?;
+        entries = signed_ids.into_iter().map(|(_, leaf)| leaf).collect();
         entries.sort_unstable();
     }
     if entries.len() > 1 {
-        let trail = rows::TRAILS.with_prefix(tables, &Scope::Unit(unit.clone()))?;
+        let trail = rows::unit_trail(tables, unit)?;
         let pairs = trail.iter().zip(&entries);
-        let early_entries = pairs.take_while(|((leaf, ()), entry)| leaf == *entry);
+        let early_entries = pairs.take_while(|(leaf, entry)| leaf == entry);
         entries = entries.split_off(early_entries.count().saturating_sub(1));
     }
     let read = |index| Ok((index, attested_figures(tables, index)?));
@@ -109,10 +105,8 @@ pub(crate) fn attested_figures<T: Tables>(
     index: LeafIndex,
 ) -> Result<AttestedFigures, Fault> {
     let Leaf::Attest(attest) = &*rows::parsed_leaf(tables, index)? else {
-        return Err(Fault::Corrupt {
-            table: Table::Attest,
-            what: "a row names a leaf that is not an attestation",
-        });
+        let what = "a row names a leaf that is not an attestation";
+        return Err(corrupt(Table::Attest, what));
     };
     Ok(attest.figures.clone())
 }

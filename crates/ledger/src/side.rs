@@ -85,11 +85,8 @@ pub(crate) fn record_refusal<T: Tables>(
     }
     let key = (signer.key.clone(), slot_of(refusal_count));
     draft.put(rows::REFUSED_NOTES, &key, row);
-    draft.put(
-        rows::REFUSALS_BY_KEY,
-        &signer.key,
-        refusal_count.saturating_add(1),
-    );
+    let refusal_count = refusal_count.saturating_add(1);
+    draft.put(rows::REFUSALS_BY_KEY, &signer.key, refusal_count);
     Ok(())
 }
 

@@ -20,7 +20,7 @@ use crate::gates;
 use crate::override_limits;
 use crate::person;
 use crate::rows::{self, GateRow, Grant, GrantState, KeyRow, Release, Signer};
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{Fault, Table, Tables, corrupt};
 
 /// Checks the signers of a note and returns them in the note's order. `first_manifest` is the manifest that creates the
 /// election; it is signed by the authority that it names.
@@ -53,34 +53,23 @@ pub(crate) fn check<T: Tables>(
     if got < need {
         return Err(Refusal::TooFewSigners { need, got }.into());
     }
-    let may_sign =
-        |(row, grant): (&KeyRow, &Grant)| row.revoked.is_none() && grant.state != GrantState::Ended;
-    if !keys
-        .iter()
-        .map(|(_, row)| &**row)
-        .zip(grants.iter().copied())
-        .all(may_sign)
-    {
+    let is_revoked = keys.iter().any(|(_, row)| row.revoked.is_some());
+    if is_revoked || grants.iter().any(|grant| grant.state == GrantState::Ended) {
         return Err(Refusal::RevokedKey.into());
     }
     for ((_, row), (line, verified_key)) in keys.iter().zip(parsed.lines()) {
         if verified_key == Some(row.vkey.text.as_str()) {
             continue;
         }
-        let verifier = row.vkey.unpack().map_err(|_| Fault::Corrupt {
-            table: Table::Key,
-            what: "a key that does not parse",
-        })?;
+        let verifier = row.vkey.unpack();
+        let verifier = verifier.map_err(|_| corrupt(Table::Key, "a key that does not parse"))?;
         if !tables.accepts(verifier, note.text(), line) {
             return Err(Refusal::BadSignature.into());
         }
     }
     let slots: Vec<Option<Slot>> = grants.iter().map(|grant| slot_of(&grant.place)).collect();
-    let signers = keys
-        .into_iter()
-        .zip(slots)
-        .map(|((key, _), slot)| Signer { key, slot });
-    Ok(signers.collect())
+    let to_signer = |((key, _), slot)| Signer { key, slot };
+    Ok(keys.into_iter().zip(slots).map(to_signer).collect())
 }
 
 /// Where a signer's key is looked up.
@@ -111,10 +100,8 @@ fn authority_of(manifest: &Manifest) -> BTreeMap<KeyReference, Arc<KeyRow>> {
 
 /// The key's best grant for a place that may sign this leaf. `None` if it never had one.
 fn best_grant<'k>(key: &'k KeyRow, required: Signers, leaf: &Leaf) -> Option<&'k Grant> {
-    let grants = key
-        .grants
-        .iter()
-        .filter(|grant| required.allows(leaf.unit(), &grant.place));
+    let is_allowed = |grant: &&Grant| required.allows(leaf.unit(), &grant.place);
+    let grants = key.grants.iter().filter(is_allowed);
     // A suspended chair may still sign: the report is recorded, as a rival.
     grants.min_by_key(|grant| grant.state)
 }

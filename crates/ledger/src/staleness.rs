@@ -51,24 +51,22 @@ impl SignerKnowledge {
     }
 
     pub(crate) fn has_seen<T: Tables>(self, tables: &T, leaf: LeafIndex) -> Result<bool, Fault> {
-        match self.named_leaf {
-            Some(named_leaf) => Ok(leaf <= named_leaf),
-            None => Ok(
-                signed_at(tables, leaf)?.is_some_and(|time| time < self.time)
-                    && recorded_at(tables, leaf)? <= Some(self.time),
-            ),
+        if let Some(named_leaf) = self.named_leaf {
+            return Ok(leaf <= named_leaf);
         }
+        Ok(
+            signed_at(tables, leaf)?.is_some_and(|time| time < self.time)
+                && recorded_at(tables, leaf)? <= Some(self.time),
+        )
     }
 
     /// As [`Self::has_seen`]. Released programs name no leaf for some acts that have a barrier. So neither the same
     /// second nor a fast clock of the barrier's signers counts against them.
     fn has_seen_barrier<T: Tables>(self, tables: &T, barrier: LeafIndex) -> Result<bool, Fault> {
-        match self.named_leaf {
-            Some(named_leaf) => Ok(barrier <= named_leaf),
-            None => Ok(
-                recorded_at(tables, barrier)?.or(signed_at(tables, barrier)?) <= Some(self.time),
-            ),
+        if let Some(named_leaf) = self.named_leaf {
+            return Ok(barrier <= named_leaf);
         }
+        Ok(recorded_at(tables, barrier)?.or(signed_at(tables, barrier)?) <= Some(self.time))
     }
 
     /// As [`Self::has_seen`]. A leaf that was lost and sent again follows the recovery, although it is older.
@@ -97,7 +95,7 @@ pub(crate) fn is_dated_early<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, 
     let Leaf::Close(close) = act else {
         return Ok(false);
     };
-    let end = LeafIndex::new(rows::FRONTIER.get(tables)?.unwrap_or_default().size().get());
+    let end = rows::next_index(tables)?;
     let Some(totals) = close.certified() else {
         return Ok(false);
     };
@@ -213,7 +211,7 @@ fn records<T: Tables>(
     after: Option<LeafIndex>,
 ) -> Result<Vec<LeafIndex>, Fault> {
     let mut records = Vec::new();
-    for (index, ()) in rows::TRAILS.with_prefix(tables, &Scope::Unit(unit.clone()))? {
+    for index in rows::unit_trail(tables, unit)? {
         if Some(index) > after {
             let leaf = rows::parsed_leaf(tables, index)?;
             if leaf.unit() == Some(unit) && !matches!(*leaf, Leaf::Dispute(_)) {

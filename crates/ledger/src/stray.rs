@@ -31,12 +31,9 @@ pub(crate) fn check_limit<T: Tables>(
     act: &AuthenticAct,
     unit: &UnitId,
 ) -> Result<(), ApplyError> {
-    let records = rows::RIVALS.with_prefix(draft, &OtherRecords::SetAside(unit.clone()))?;
+    let strays = rows::strays(draft, unit)?;
     for signer in &act.signers {
-        let own_strays = records.iter().filter(|(_, row)| {
-            row.standing == RivalStanding::Stray
-                && row.signers.iter().any(|other| other.key == signer.key)
-        });
+        let own_strays = strays.iter().filter(|(_, row)| row.is_signed_by(signer));
         if own_strays.count() >= MAX_RIVALS {
             return Err(Refusal::TooMany.into());
         }
@@ -60,9 +57,6 @@ pub(crate) fn record<T: Tables>(
     draft.put(rows::RIVALS, &key, row);
     draft.add_event(unit, UnitEvent::Stray);
     draft.seal_leaf(leaf.index)?;
-    Ok(Outcome::Recorded {
-        effect: Effect::Stray,
-        leaf,
-        head: None,
-    })
+    let (effect, head) = (Effect::Stray, None);
+    Ok(Outcome::Recorded { effect, leaf, head })
 }

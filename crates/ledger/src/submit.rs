@@ -5,7 +5,7 @@
 
 use caucus::{Refusal, Rules, Standing, Unit, UnitId};
 use merkle::{Hash, LeafHash};
-use receipt::leaf::{Channel, Leaf, Scope, Submission};
+use receipt::leaf::{Channel, Leaf, Submission};
 
 use crate::added_groups;
 use crate::apply_error::ApplyError;
@@ -16,7 +16,7 @@ use crate::gates;
 use crate::head::{HeadChange, ReviewedRivals};
 use crate::intake::AuthenticAct;
 use crate::keys;
-use crate::outcome::{Effect, Head, LeafRef, Outcome};
+use crate::outcome::{Effect, LeafRef, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{
     self, HeadOrigin, HeadRow, MAX_RIVALS, OtherRecords, Release, RivalRow, RivalStanding,
@@ -45,7 +45,8 @@ pub(crate) fn record<T: Tables>(
     submission: &Submission,
 ) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
-    let has_votes = !submission.figures.worksheet.is_zero();
+    let worksheet = &submission.figures.worksheet;
+    let has_votes = !worksheet.is_zero();
     let unit = stray::counted_unit(draft, &rules, &submission.unit, has_votes)?;
     let sheet = rows::sheet(draft, &submission.unit)?;
     let position = match &unit {
@@ -59,12 +60,7 @@ pub(crate) fn record<T: Tables>(
         Some(ChainPosition::First | ChainPosition::Extends | ChainPosition::Superseded) => {}
         None => stray::check_limit(draft, act, &submission.unit)?,
     }
-    added_groups::check_cells(
-        draft,
-        &rules,
-        &submission.unit,
-        &submission.figures.worksheet,
-    )?;
+    added_groups::check_cells(draft, &rules, &submission.unit, worksheet)?;
     if matches!(submission.channel, Some(Channel::Paper | Channel::Photo))
         && submission.figures.evidence.is_empty()
     {
@@ -157,11 +153,8 @@ fn was_confirmed<T: Tables>(tables: &T, unit: &UnitId, sheet: &SheetRow) -> Resu
     let Some(head) = sheet.head() else {
         return Ok(false);
     };
-    let trail = rows::TRAILS.with_prefix(tables, &Scope::Unit(unit.clone()))?;
-    for (leaf, ()) in trail.into_iter().filter(|(leaf, ())| *leaf >= head.index) {
-        let changes = rows::UNIT_CHANGES.get(tables, &leaf)?.unwrap_or_default();
-        let mut unit_changes = changes.iter().filter(|it| it.unit == *unit);
-        if unit_changes.any(|it| it.after.standing == Standing::Verified) {
+    for leaf in rows::unit_trail(tables, unit)? {
+        if leaf >= head.index && rows::is_confirmed_after(tables, unit, leaf)? {
             return Ok(true);
         }
     }
@@ -194,9 +187,7 @@ fn check_rival_limit<T: Tables>(
 ) -> Result<(), ApplyError> {
     let rivals = rows::rivals(draft, unit)?;
     for signer in &act.signers {
-        let own_rivals = rivals
-            .iter()
-            .filter(|(_, rival)| rival.signers.iter().any(|other| other.key == signer.key));
+        let own_rivals = rivals.iter().filter(|(_, row)| row.is_signed_by(signer));
         if own_rivals.count() >= MAX_RIVALS {
             return Err(Refusal::TooMany.into());
         }
@@ -221,11 +212,7 @@ impl Report<'_> {
         old_sheet: SheetRow,
     ) -> Result<Outcome, ApplyError> {
         let is_first = old_sheet.head.is_none();
-        let head = Head {
-            index: self.leaf.index,
-            hash: self.leaf.hash,
-            seq: self.submission.seq,
-        };
+        let head = self.leaf.to_head(self.submission.seq);
         if is_first && let Some(predecessor) = self.submission.supersedes {
             link_predecessor(draft, &self.unit.id, predecessor)?;
         }
@@ -283,30 +270,19 @@ impl Report<'_> {
         let sheet = rows::sheet(draft, &self.unit.id)?;
         let head = sheet.head();
         assess::update(draft, self.unit, self.rules, sheet, None)?;
-        Ok(Outcome::Recorded {
-            effect: if head.is_some() {
-                effect
-            } else {
-                Effect::Rival
-            },
-            leaf: self.leaf,
-            head,
-        })
+        let (effect, leaf) = (head.map_or(Effect::Rival, |_| effect), self.leaf);
+        Ok(Outcome::Recorded { effect, leaf, head })
     }
 
     /// Records the report beside the head. [`assess::update`] changes `Agrees` to `Differs` if the figures differ.
     fn put_rival_row<T: Tables>(&self, draft: &mut Draft<'_, T>, standing: RivalStanding) {
-        let key = (
-            OtherRecords::for_standing(standing, &self.unit.id),
-            self.leaf.index,
-        );
-        let signers = self.act.signers.clone();
+        let records = OtherRecords::for_standing(standing, &self.unit.id);
         let row = RivalRow {
             hash: self.leaf.hash,
             standing,
-            signers,
+            signers: self.act.signers.clone(),
         };
-        draft.put(rows::RIVALS, &key, row);
+        draft.put(rows::RIVALS, &(records, self.leaf.index), row);
     }
 }
 

@@ -161,6 +161,10 @@ pub enum Fault {
     },
 }
 
+pub(crate) const fn corrupt(table: Table, what: &'static str) -> Fault {
+    Fault::Corrupt { table, what }
+}
+
 /// Called with the key and value of each row of a scan, until it breaks.
 pub type Visit<'v> = &'v mut (dyn FnMut(&[u8], &[u8]) -> ControlFlow<()> + 'v);
 
@@ -221,10 +225,7 @@ pub(crate) fn parse_cached<T: Tables, V: Send + Sync + 'static, E>(
 pub fn read_rules(bytes: &[u8]) -> Result<Rules, Fault> {
     let text = core::str::from_utf8(bytes).ok();
     let rules = text.and_then(|text| Rules::parse(text).ok());
-    rules.ok_or(Fault::Corrupt {
-        table: Table::File,
-        what: "the rule file does not parse",
-    })
+    rules.ok_or(corrupt(Table::File, "the rule file does not parse"))
 }
 
 impl<T: Tables + ?Sized> Tables for &T {

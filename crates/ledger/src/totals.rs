@@ -7,9 +7,8 @@ use alloc::vec::Vec;
 use caucus::{Basis, ContestId, CountyId, PoolId, Refusal, Results, Rules, Totals, TotalsError};
 
 use crate::apply_error::ApplyError;
-use crate::codec::DecodeError;
 use crate::rows::{self, Area, RowKey as _, SumsKey};
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{Fault, Table, Tables, corrupt};
 
 /// How many units are under review, by area. Areas without any are left out.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -50,16 +49,11 @@ pub(crate) fn results<'r, T: Tables>(
     let scale = scale.ok_or(corrupt(Table::Meta, "the scale is missing"))?;
     let counties = rows::counties(tables)?;
     let contest_results = |contest_rules: &'r Rules| {
-        let mut totals = read(
-            tables,
-            (contest_rules.contest().map(|contest| contest.id), basis),
-        )?;
+        let mut totals = read(tables, (contest_rules.contest().map(|it| it.id), basis))?;
         share_attendance(tables, &mut totals)?;
         let results = totals.results(basis, &counties, contest_rules, &scale);
-        Ok((
-            contest_rules,
-            results.map_err(|error| apply_error(Table::CountyTotal, error))?,
-        ))
+        let results = results.map_err(|error| apply_error(Table::CountyTotal, error))?;
+        Ok((contest_rules, results))
     };
     rules.parts().map(contest_results).collect()
 }
@@ -94,11 +88,9 @@ pub(crate) fn held_units<T: Tables>(
     contest: Option<ContestId>,
 ) -> Result<HeldUnits, Fault> {
     let mut held_units = HeldUnits::default();
-    let held_rows = rows::HELD_UNITS.scan(tables, &contest.to_prefix(), usize::MAX)?;
-    for ((_, area), units) in held_rows
-        .into_iter()
-        .filter(|((row_contest, _), _)| *row_contest == contest)
-    {
+    let mut held_rows = rows::HELD_UNITS.scan(tables, &contest.to_prefix(), usize::MAX)?;
+    held_rows.retain(|((row_contest, _), _)| *row_contest == contest);
+    for ((_, area), units) in held_rows {
         match area {
             Area::County(id) => held_units.counties.insert(id, units),
             Area::Pool(id) => held_units.pools.insert(id, units),
@@ -107,20 +99,15 @@ pub(crate) fn held_units<T: Tables>(
     Ok(held_units)
 }
 
-pub(crate) const fn corrupt(table: Table, what: DecodeError) -> Fault {
-    Fault::Corrupt { table, what }
-}
-
 /// Turns an error of the sums into a refusal or a fault. Two thousand sheets with the largest allowed number add up to
 /// more than 64 bits. The report that no longer fits is refused, because an overflow would publish a small number
 /// instead.
 pub(crate) fn apply_error(table: Table, error: TotalsError) -> ApplyError {
     match error {
-        TotalsError::TooLarge => Refusal::Malformed {
-            line: 1,
-            what: "its figures and those recorded add up to more than 64 bits".into(),
+        TotalsError::TooLarge => {
+            let what = "its figures and those recorded add up to more than 64 bits".into();
+            Refusal::Malformed { line: 1, what }.into()
         }
-        .into(),
         TotalsError::NotCounted => corrupt(table, "a head is missing from its sum").into(),
         TotalsError::UnknownCounty => corrupt(table, "a precinct's county is missing").into(),
     }

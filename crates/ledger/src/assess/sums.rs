@@ -11,8 +11,8 @@ use caucus::{
 use crate::apply_error::ApplyError;
 use crate::draft::Draft;
 use crate::rows::{self, Area, RowKey, SumsKey, TypedTable};
-use crate::tables::{Fault, Table, Tables};
-use crate::totals::{apply_error, corrupt};
+use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::totals::apply_error;
 use crate::value::Cacheable;
 
 /// A head as it enters the sums: its unit, its figures and the unit's standing.
@@ -24,6 +24,14 @@ pub(crate) struct CountedHead<'a> {
 }
 
 impl<'a> CountedHead<'a> {
+    pub(crate) const fn new(unit: &'a Unit, worksheet: &'a Worksheet, standing: Standing) -> Self {
+        Self {
+            unit,
+            worksheet,
+            standing,
+        }
+    }
+
     /// What the head adds to the sums that belong to these rules: those of a contest, or those of the whole election.
     pub(crate) fn contribution(
         self,
@@ -100,13 +108,8 @@ fn replace_in_contest<T: Tables>(
         }
     }
     sums.write(draft);
-    update_review_count(
-        draft,
-        contest,
-        before.and_then(CountedHead::review_area),
-        after.and_then(CountedHead::review_area),
-    )?;
-    Ok(())
+    let [before, after] = [before, after].map(|head| head?.review_area());
+    Ok(update_review_count(draft, contest, before, after)?)
 }
 
 fn update_review_count<T: Tables>(
@@ -211,9 +214,7 @@ impl<'m> ChangedSums<'m> {
     fn write<T: Tables>(self, draft: &mut Draft<'_, T>) {
         write_sums(draft, rows::COUNTY_TOTALS, self.counties, |sum| sum.units);
         write_sums(draft, rows::POOL_TOTALS, self.pools, |sum| sum.units);
-        write_sums(draft, rows::PRECINCTS_TOTALS, self.precincts, |sum| {
-            sum.units
-        });
+        write_sums(draft, rows::PRECINCTS_TOTALS, self.precincts, |it| it.units);
     }
 }
 
@@ -251,17 +252,12 @@ fn write_sums<T: Tables, K: RowKey, V: Cacheable>(
 }
 
 fn read_county_inputs<T: Tables>(tables: &T, county: &CountyId) -> Result<CountyInputs, Fault> {
-    let county = rows::COUNTIES
-        .get(tables, county)?
-        .ok_or(corrupt(Table::County, "a precinct's county is missing"))?;
-    let ratio = rows::SCALE
-        .get(tables)?
-        .and_then(|scale| scale.ratio(&county))
-        .ok_or(corrupt(Table::Meta, "the scale does not fit a county"))?;
-    Ok(CountyInputs {
-        ratio,
-        district: county.district,
-    })
+    let county = rows::COUNTIES.get(tables, county)?;
+    let county = county.ok_or(corrupt(Table::County, "a precinct's county is missing"))?;
+    let ratio = rows::SCALE.get(tables)?.and_then(|it| it.ratio(&county));
+    let ratio = ratio.ok_or(corrupt(Table::Meta, "the scale does not fit a county"))?;
+    let district = county.district;
+    Ok(CountyInputs { ratio, district })
 }
 
 #[cfg(test)]

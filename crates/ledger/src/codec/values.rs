@@ -39,7 +39,7 @@ coded_as! {
     u64: |it, writer| writer.number(*it), |reader| reader.number();
     UnixMillis: |it, writer| writer.number(it.get()), |reader| reader.number().map(Self::new);
     u128: |it, writer| writer.fixed(&it.to_be_bytes()), |reader| reader.fixed().map(Self::from_be_bytes);
-    String: |it, writer| writer.text(it), |reader| reader.string();
+    String: |it, writer| writer.text(it), |reader| reader.text().map(Self::from);
     Hash: |it, writer| writer.fixed(it.as_bytes()), |reader| reader.fixed().map(Self::from_bytes);
     LeafHash: |it, writer| writer.fixed(it.as_bytes()), |reader| reader.fixed().map(Self::from_bytes);
     LeafIndex: |it, writer| writer.number(it.get()), |reader| reader.number().map(Self::new);
@@ -95,11 +95,18 @@ impl Coded for () {
 
 impl<V: Coded> Coded for Option<V> {
     fn write(&self, writer: &mut Writer) {
-        writer.option(self.as_ref(), |writer, value| value.write(writer));
+        writer.byte(u8::from(self.is_some()));
+        if let Some(value) = self {
+            value.write(writer);
+        }
     }
 
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.option(V::read)
+        match reader.byte()? {
+            0 => Ok(None),
+            1 => V::read(reader).map(Some),
+            _ => Err("an option that is neither 0 nor 1"),
+        }
     }
 }
 

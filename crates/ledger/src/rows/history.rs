@@ -92,13 +92,6 @@ unit_events! {
     Compared = 27, "compared";
 }
 
-impl UnitEvent {
-    fn from_number(number: u8) -> Option<Self> {
-        let mut all = Self::ALL.iter().copied();
-        all.find(|event| event.number() == number)
-    }
-}
-
 /// A unit's head and standing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct UnitState {
@@ -198,7 +191,9 @@ impl Coded for UnitEvent {
     }
 
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        Self::from_number(reader.byte()?).ok_or("an unknown event")
+        let number = reader.byte()?;
+        let event = Self::ALL.iter().find(|event| event.number() == number);
+        event.copied().ok_or("an unknown event")
     }
 }
 
@@ -219,7 +214,7 @@ mod tests {
     #[test]
     fn every_event_has_a_number_and_a_name_of_its_own() {
         for event in UnitEvent::ALL {
-            assert_eq!(UnitEvent::from_number(event.number()), Some(*event));
+            assert_eq!(UnitEvent::from_row(&[event.number()]), Ok(*event));
         }
         let names: alloc::collections::BTreeSet<_> =
             UnitEvent::ALL.iter().map(|event| event.as_str()).collect();

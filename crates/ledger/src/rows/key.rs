@@ -108,17 +108,7 @@ impl Coded for KeyText {
     }
 
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.string().map(Self::new)
-    }
-}
-
-impl Grant {
-    pub(crate) fn new(place: Place) -> Self {
-        Self {
-            place,
-            state: GrantState::Active,
-            usage: Usage::Unused,
-        }
+        String::read(reader).map(Self::new)
     }
 }
 
@@ -133,11 +123,7 @@ impl KeyRow {
 
     /// Whether the key may sign anything now.
     pub(crate) fn is_in_force(&self) -> bool {
-        self.revoked.is_none()
-            && self
-                .grants
-                .iter()
-                .any(|grant| grant.state != GrantState::Ended)
+        self.revoked.is_none() && self.grants.iter().any(|it| it.state != GrantState::Ended)
     }
 
     /// The grant for a place, if the key ever had it.
@@ -149,22 +135,26 @@ impl KeyRow {
     pub(crate) fn activate_grant(&mut self, place: Place) {
         match self.grants.iter_mut().find(|grant| grant.place == place) {
             Some(grant) => grant.state = GrantState::Active,
-            None => self.grants.push(Grant::new(place)),
+            None => self.grants.push(Grant {
+                place,
+                state: GrantState::Active,
+                usage: Usage::Unused,
+            }),
         }
     }
 
     /// Whether its reports in this place are recorded as rivals.
     pub(crate) fn is_suspended(&self, place: &Place) -> bool {
-        self.grant(place)
-            .is_some_and(|grant| grant.state == GrantState::Suspended)
+        self.grant_state(place) == Some(GrantState::Suspended)
     }
 
     /// Whether the key may sign in this place now.
     pub(crate) fn is_active(&self, place: &Place) -> bool {
-        self.revoked.is_none()
-            && self
-                .grant(place)
-                .is_some_and(|grant| grant.state == GrantState::Active)
+        self.revoked.is_none() && self.grant_state(place) == Some(GrantState::Active)
+    }
+
+    fn grant_state(&self, place: &Place) -> Option<GrantState> {
+        Some(self.grant(place)?.state)
     }
 }
 

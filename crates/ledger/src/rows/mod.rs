@@ -21,7 +21,7 @@ use alloc::vec::Vec;
 
 use caucus::{
     Basis, ContestId, County, CountyId, CountyTotal, DistrictId, ElectionId, GroupId, PoolId,
-    PoolTotal, PrecinctsTotal, Rules, Scale, SubmissionId, Unit, UnitId,
+    PoolTotal, PrecinctsTotal, Rules, Scale, Standing, SubmissionId, Unit, UnitId,
 };
 use merkle::{Frontier, Hash, LeafHash, LeafIndex, TreeSize};
 use note::SignedNote;
@@ -32,7 +32,7 @@ use crate::changes::EMPTY_DIGEST;
 use crate::codec::RawBytes;
 use crate::command::UnixMillis;
 use crate::outcome::LeafRef;
-use crate::tables::{Fault, Table, Tables, parse_cached, read_rules};
+use crate::tables::{Fault, Table, Tables, corrupt, parse_cached, read_rules};
 
 pub use acts::{CountKind, Release};
 pub use counts::Counts;
@@ -45,7 +45,7 @@ pub(crate) use key::{Grant, GrantState, KeyRow, Revocation, Usage, keys_named};
 pub(crate) use row_key::{Area, RowKey};
 pub(crate) use sheet::{
     AttestRow, HeadRow, OtherRecords, RivalRow, SheetRow, VoucherRow, attests, figures_of, head_of,
-    require_head, rivals, sheet, worksheet_of,
+    require_head, rivals, sheet, strays, worksheet_of,
 };
 pub(crate) use typed_table::{NamedRow, TypedTable, scan};
 
@@ -152,11 +152,8 @@ pub(crate) fn rules<T: Tables>(tables: &T) -> Result<Option<Arc<Rules>>, Fault> 
         return Ok(None);
     };
     let read = || {
-        let file = FILES.get(tables, &hash)?.ok_or(Fault::Corrupt {
-            table: Table::File,
-            what: "the rule file is missing",
-        })?;
-        read_rules(&file.0)
+        let file = file(tables, &hash)?;
+        read_rules(&file.ok_or(corrupt(Table::File, "the rule file is missing"))?)
     };
     parse_cached(tables, &hash, read).map(Some)
 }
@@ -199,10 +196,7 @@ pub(crate) fn counties<T: Tables>(tables: &T) -> Result<Vec<County>, Fault> {
 
 pub(crate) fn rule_level<T: Tables>(tables: &T) -> Result<u32, Fault> {
     let level = RULE_LEVEL.get(tables)?.unwrap_or(0);
-    u32::try_from(level).map_err(|_| Fault::Corrupt {
-        table: Table::Side,
-        what: "the rule level is beyond 32 bits",
-    })
+    u32::try_from(level).map_err(|_| corrupt(Table::Side, "the rule level is beyond 32 bits"))
 }
 
 /// A file that a manifest binds.
@@ -213,6 +207,33 @@ pub(crate) fn file<T: Tables>(tables: &T, hash: &Hash) -> Result<Option<Vec<u8>>
 /// A leaf's exact bytes.
 pub(crate) fn leaf<T: Tables>(tables: &T, index: LeafIndex) -> Result<Option<Vec<u8>>, Fault> {
     Ok(LEAVES.get(tables, &index)?.map(|leaf| leaf.0))
+}
+
+/// The index that the next leaf gets.
+pub(crate) fn next_index<T: Tables>(tables: &T) -> Result<LeafIndex, Fault> {
+    let frontier = FRONTIER.get(tables)?.unwrap_or_default();
+    Ok(LeafIndex::new(frontier.size().get()))
+}
+
+/// The leaves about exactly this scope, ascending.
+pub(crate) fn trail<T: Tables>(tables: &T, scope: &Scope) -> Result<Vec<LeafIndex>, Fault> {
+    let rows = TRAILS.with_prefix(tables, scope)?.into_iter();
+    Ok(rows.map(|(index, ())| index).collect())
+}
+
+pub(crate) fn unit_trail<T: Tables>(tables: &T, unit: &UnitId) -> Result<Vec<LeafIndex>, Fault> {
+    trail(tables, &Scope::Unit(unit.clone()))
+}
+
+/// Whether this leaf changed the unit and left it confirmed.
+pub(crate) fn is_confirmed_after<T: Tables>(
+    tables: &T,
+    unit: &UnitId,
+    leaf: LeafIndex,
+) -> Result<bool, Fault> {
+    let changes = UNIT_CHANGES.get(tables, &leaf)?.unwrap_or_default();
+    let mut unit_changes = changes.iter().filter(|it| it.unit == *unit);
+    Ok(unit_changes.any(|it| it.after.standing == Standing::Verified))
 }
 
 /// The leaf whose note has this text.
@@ -231,13 +252,11 @@ pub(crate) fn is_known_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<bool, 
 
 /// A unit as it is on the roster in force, or was on it last.
 pub(crate) fn known_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<Option<Unit>, Fault> {
-    match UNITS.get(tables, id)? {
-        Some(unit) => Ok(Some(unit)),
-        None => REMOVED_UNITS
-            .get(tables, id)?
-            .map(|removed| removed.unit())
-            .transpose(),
+    if let Some(unit) = UNITS.get(tables, id)? {
+        return Ok(Some(unit));
     }
+    let removed = REMOVED_UNITS.get(tables, id)?;
+    removed.map(|removed| removed.unit()).transpose()
 }
 
 /// The manifest version in force. `None` before the first.
@@ -245,20 +264,15 @@ pub(crate) fn manifest_in_force<T: Tables>(tables: &T) -> Result<Option<Manifest
     let Some(version) = VERSION.get(tables)? else {
         return Ok(None);
     };
-    let row = MANIFESTS.get(tables, &version)?.ok_or(Fault::Corrupt {
-        table: Table::Manifest,
-        what: "the version in force is missing",
-    })?;
+    let row = MANIFESTS.get(tables, &version)?;
+    let row = row.ok_or(corrupt(Table::Manifest, "the version in force is missing"))?;
     manifest_at_leaf(tables, row.index).map(Some)
 }
 
 /// Reads a leaf that is a manifest.
 pub(crate) fn manifest_at_leaf<T: Tables>(tables: &T, index: LeafIndex) -> Result<Manifest, Fault> {
     let Leaf::Manifest(manifest) = &*parsed_leaf(tables, index)? else {
-        return Err(Fault::Corrupt {
-            table: Table::Manifest,
-            what: "its leaf is not a manifest",
-        });
+        return Err(corrupt(Table::Manifest, "its leaf is not a manifest"));
     };
     Ok(Manifest::clone(manifest))
 }
@@ -277,11 +291,8 @@ pub(crate) fn parsed_ref<T: Tables>(tables: &T, leaf: &LeafRef) -> Result<Arc<Le
 
 pub(crate) fn leaf_ref<T: Tables>(tables: &T, index: LeafIndex) -> Result<LeafRef, Fault> {
     let hash = NODES.get(tables, &(0, index.get()))?;
-    let hash = hash.map(LeafHash::from_hash).ok_or(Fault::Corrupt {
-        table: Table::Node,
-        what: "a leaf's own node is missing",
-    })?;
-    Ok(LeafRef { index, hash })
+    let hash = hash.ok_or(corrupt(Table::Node, "a leaf's own node is missing"))?;
+    Ok(LeafRef::new(index, LeafHash::from_hash(hash)))
 }
 
 /// The content of a leaf that a row points at, and its note. Derived totals have no note.
@@ -289,13 +300,9 @@ pub(crate) fn parsed_entry<T: Tables>(
     tables: &T,
     index: LeafIndex,
 ) -> Result<(Leaf, Option<SignedNote>), Fault> {
-    let corrupt = |what| Fault::Corrupt {
-        table: Table::Leaf,
-        what,
-    };
-    let bytes =
-        leaf(tables, index)?.ok_or_else(|| corrupt("a leaf that a row names is missing"))?;
-    Leaf::parse_entry(&bytes).map_err(|_| corrupt("a leaf does not parse"))
+    let missing = corrupt(Table::Leaf, "a leaf that a row names is missing");
+    let bytes = leaf(tables, index)?.ok_or(missing)?;
+    Leaf::parse_entry(&bytes).map_err(|_| corrupt(Table::Leaf, "a leaf does not parse"))
 }
 
 /// The leaf digest after the first `size` leaves. `None` if the tree is smaller.

@@ -57,9 +57,8 @@ impl<A: RowKey, B: RowKey> RowKey for (A, B) {
 
     fn read_key(key: &mut &[u8]) -> Result<Self, DecodeError> {
         let first = A::read_key(key)?;
-        *key = key
-            .strip_prefix(A::SEPARATOR)
-            .ok_or("a key that ends too early")?;
+        let rest = key.strip_prefix(A::SEPARATOR);
+        *key = rest.ok_or("a key that ends too early")?;
         Ok((first, B::read_key(key)?))
     }
 }
@@ -119,12 +118,8 @@ text_keys! {
 
 /// Reads text up to the first byte below 0x20, which no id or name contains.
 fn take_text<'k>(key: &mut &'k [u8]) -> Result<&'k str, DecodeError> {
-    let end = key.iter().position(|byte| *byte < 0x20);
-    let (text, rest) = key
-        .split_at_checked(end.unwrap_or(key.len()))
-        .unwrap_or_default();
-    *key = rest;
-    as_text(text)
+    let length = key.iter().take_while(|byte| **byte >= 0x20).count();
+    as_text(key.split_off(..length).unwrap_or_default())
 }
 
 /// `None` is empty text.

@@ -12,7 +12,7 @@ use super::{ATTESTS, RIVALS, SHEETS, parsed_leaf, parsed_ref};
 use crate::apply_error::ApplyError;
 use crate::codec::{DecodeError, coded};
 use crate::outcome::{Head, LeafRef};
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{Fault, Table, Tables, corrupt};
 
 /// The head of a unit.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -159,6 +159,12 @@ impl RowKey for OtherRecords {
     }
 }
 
+impl RivalRow {
+    pub(crate) fn is_signed_by(&self, signer: &Signer) -> bool {
+        self.signers.iter().any(|other| other.key == signer.key)
+    }
+}
+
 impl SheetRow {
     /// The head in the form that outcomes and views return.
     pub(crate) fn head(&self) -> Option<Head> {
@@ -180,16 +186,13 @@ impl SheetRow {
 
     /// The last review of this head that settled a code, if one did.
     pub(crate) fn settled_by(&self, code: FindingCode) -> Option<LeafIndex> {
-        let mut settled = self.settled.iter();
-        settled
-            .find(|(settled_code, _)| *settled_code == code)
-            .map(|(_, review)| *review)
+        let settlement = self.settled.iter().find(|(it, _)| *it == code);
+        settlement.map(|(_, review)| *review)
     }
 
     /// Settles a code by a review of this head.
     pub(crate) fn settle(&mut self, code: FindingCode, review: LeafIndex) {
-        self.settled
-            .retain(|(settled_code, _)| *settled_code != code);
+        self.settled.retain(|(it, _)| *it != code);
         self.settled.push((code, review));
         self.settled.sort_unstable();
     }
@@ -227,6 +230,16 @@ pub(crate) fn rivals<T: Tables>(
     RIVALS.with_prefix(tables, &OtherRecords::Rivals(unit.clone()))
 }
 
+/// A unit's strays, ascending by leaf.
+pub(crate) fn strays<T: Tables>(
+    tables: &T,
+    unit: &UnitId,
+) -> Result<Vec<(LeafIndex, RivalRow)>, Fault> {
+    let mut rows = RIVALS.with_prefix(tables, &OtherRecords::SetAside(unit.clone()))?;
+    rows.retain(|(_, row)| row.standing == RivalStanding::Stray);
+    Ok(rows)
+}
+
 /// The newest attestation of each signer of a unit.
 pub(crate) fn attests<T: Tables>(
     tables: &T,
@@ -253,8 +266,7 @@ pub(crate) fn worksheet_of<T: Tables>(tables: &T, index: LeafIndex) -> Result<Wo
 }
 
 fn worksheet(leaf: &Leaf) -> Result<Worksheet, Fault> {
-    leaf.worksheet().ok_or(Fault::Corrupt {
-        table: Table::UnitSheet,
-        what: "a head or rival is a leaf without figures",
-    })
+    let what = "a head or rival is a leaf without figures";
+    let fault = corrupt(Table::UnitSheet, what);
+    leaf.worksheet().ok_or(fault)
 }

@@ -24,10 +24,8 @@ impl<T: Tables> View<'_, T> {
     /// The leaf that a new act must [name](Leaf::naming). A publish or hold can be signed together with the same act
     /// for the scopes `other_scopes`; all of them name this leaf. There must be a manifest.
     pub fn leaf_to_name(&self, act: &Leaf, other_scopes: &[Scope]) -> Result<LeafRef, Fault> {
-        rows::leaf_ref(
-            self.tables,
-            staleness::leaf_to_name(self.tables, act, other_scopes)?,
-        )
+        let index = staleness::leaf_to_name(self.tables, act, other_scopes)?;
+        rows::leaf_ref(self.tables, index)
     }
 
     /// The leaf that an act's id names, if the log has it.

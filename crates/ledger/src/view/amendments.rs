@@ -10,7 +10,7 @@ use receipt::leaf::StatedReason;
 use super::View;
 use crate::outcome::LeafRef;
 use crate::rows;
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{Fault, Table, Tables, corrupt};
 
 /// A recorded amendment.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,18 +32,14 @@ impl<T: Tables> View<'_, T> {
         for (index, old_texts) in rows::AMENDMENTS.get(self.tables)?.unwrap_or_default() {
             let leaf = rows::leaf_ref(self.tables, index)?;
             let Leaf::Amend(amend) = &*rows::parsed_ref(self.tables, &leaf)? else {
-                return Err(Fault::Corrupt {
-                    table: Table::Meta,
-                    what: "a listed leaf is not an amendment",
-                });
+                return Err(corrupt(Table::Meta, "a listed leaf is not an amendment"));
             };
             let edits = amend.edits.iter().cloned().zip(old_texts);
+            let edits = edits.map(|(edit, before)| AppliedEdit { edit, before });
             amendments.push(AmendView {
                 leaf,
                 claimed: amend.header.time,
-                edits: edits
-                    .map(|(edit, before)| AppliedEdit { edit, before })
-                    .collect(),
+                edits: edits.collect(),
                 reason: amend.reason.clone(),
             });
         }

@@ -142,11 +142,7 @@ impl<T: Tables> View<'_, T> {
     pub fn newest_totals(&self) -> Result<Option<CertifiedTotals>, Fault> {
         let gates = rows::GATES.all(self.tables)?;
         let mut newest = gates.into_iter().map(|(_, row)| row.leaf).max();
-        for (leaf, ()) in rows::TRAILS
-            .with_prefix(self.tables, &Scope::All)?
-            .into_iter()
-            .rev()
-        {
+        for leaf in rows::trail(self.tables, &Scope::All)?.into_iter().rev() {
             if matches!(*rows::parsed_leaf(self.tables, leaf)?, Leaf::Close(_)) {
                 newest = newest.max(Some(leaf));
                 break;
@@ -162,7 +158,7 @@ impl<T: Tables> View<'_, T> {
     /// Whether the log has these totals, and no precinct's figures have changed since. With safeguards the roster, the
     /// names and the withdrawals must be unchanged too.
     pub fn are_current(&self, totals: &CertifiedTotals) -> Result<bool, Fault> {
-        let end = LeafIndex::new(self.tree_size()?.get());
+        let end = rows::next_index(self.tables)?;
         let signed_leaf = if self.has_safeguards()? {
             totals.index
         } else {

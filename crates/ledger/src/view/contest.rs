@@ -104,8 +104,7 @@ impl UnitView {
             let sheet = count.worksheet.part(rules);
             sheet.map(|sheet| count.worksheet = sheet).is_some()
         });
-        self.findings
-            .retain_mut(|finding| narrow_to_contest(finding, rules));
+        self.findings.retain_mut(|it| narrow_to_contest(it, rules));
         self
     }
 }

@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 
 use caucus::{Cell, FindingCode, Kind, OpenReason, Rules, Unit, UnitId, Worksheet};
 use merkle::LeafIndex;
-use receipt::leaf::{Answered, Channel, Leaf, Scope};
+use receipt::leaf::{Answered, Channel, Leaf};
 
 use super::View;
-use crate::rows::{self, OtherRecords, RivalStanding, SheetRow};
+use crate::rows::{self, SheetRow};
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
 
@@ -71,13 +71,9 @@ pub struct ContraryRecord {
 impl ContraryRecord {
     /// The precinct's whole sheet if this record were right. `rules` are those of the whole election.
     pub fn if_right(&self, rules: &Rules) -> Worksheet {
-        let zeros = || {
-            Worksheet::new(
-                rules.of_unit(&self.unit).cells().map(|it| (it, 0)),
-                Vec::new(),
-            )
-        };
-        let sheet = self.counted.clone().unwrap_or_else(zeros);
+        let zeros = rules.of_unit(&self.unit).cells().map(|it| (it, 0));
+        let sheet = self.counted.clone();
+        let sheet = sheet.unwrap_or_else(|| Worksheet::new(zeros, Vec::new()));
         sheet.with(self.cells.iter().cloned())
     }
 }
@@ -98,11 +94,8 @@ impl<T: Tables> View<'_, T> {
     /// The contrary records of this view's contest, by precinct and then by leaf. The test line has none.
     pub fn contrary_records(&self) -> Result<Vec<ContraryRecord>, Fault> {
         let roster = self.shared_roster()?;
-        let mut units: Vec<Unit> = roster
-            .iter()
-            .flat_map(|it| it.precincts())
-            .cloned()
-            .collect();
+        let precincts = roster.iter().flat_map(|it| it.precincts());
+        let mut units: Vec<Unit> = precincts.cloned().collect();
         for (_, removed) in rows::REMOVED_UNITS.all(self.tables)? {
             units.push(removed.unit()?);
         }
@@ -126,17 +119,15 @@ impl<T: Tables> View<'_, T> {
         }
         let recounts = rows::RECOUNTS.all(self.tables)?.into_iter();
         let recounts = recounts.filter(|(_, row)| row.adopted != Answered::Yes);
-        let removed: BTreeSet<UnitId> = rows::REMOVED_UNITS
-            .all(self.tables)?
-            .into_iter()
-            .map(|it| it.0)
-            .collect();
+        let removed = rows::REMOVED_UNITS.all(self.tables)?.into_iter();
+        let removed: BTreeSet<UnitId> = removed.map(|it| it.0).collect();
         for unit in recounts.map(|((unit, _), _)| unit).chain(removed.clone()) {
             open_units.entry(unit).or_default();
         }
-        let (mut questioned, Some(rules)) = (Vec::new(), self.shared_rules()?) else {
+        let Some(rules) = self.shared_rules()? else {
             return Ok(Vec::new());
         };
+        let mut questioned = Vec::new();
         for (id, is_disputed) in open_units {
             let Some(mut unit) = rows::known_unit(self.tables, &id)? else {
                 continue;
@@ -150,10 +141,8 @@ impl<T: Tables> View<'_, T> {
                 && removed.contains(&id)
                 && rules.award().is_none()
             {
-                let cells = records
-                    .iter()
-                    .map(|it| Worksheet::new(it.cells.clone(), Vec::new()));
-                let sheets = cells.filter_map(|it| it.part(&rules));
+                let to_sheet = |it: &ContraryRecord| Worksheet::new(it.cells.clone(), Vec::new());
+                let sheets = records.iter().filter_map(|it| to_sheet(it).part(&rules));
                 *size = sheets
                     .map(|it| it.total(rules.form().result()).max(rules.base_of(&it)))
                     .max();
@@ -169,12 +158,12 @@ impl<T: Tables> View<'_, T> {
 
     /// The contrary records of one precinct that differ in this view's contest, the oldest first.
     pub fn contrary_records_of(&self, unit: &Unit) -> Result<Vec<ContraryRecord>, Fault> {
-        let trail = rows::TRAILS.with_prefix(self.tables, &Scope::Unit(unit.id.clone()))?;
+        let trail = rows::unit_trail(self.tables, &unit.id)?;
         let (Some(rules), true) = (self.shared_rules()?, self.includes_unit(unit)?) else {
             return Ok(Vec::new());
         };
         let (mut records, counted) = (Vec::new(), self.sheet_of(self.head(&unit.id)?)?);
-        for (leaf, ()) in &trail {
+        for leaf in &trail {
             let content = rows::parsed_leaf(self.tables, *leaf)?;
             let Some((kind, mut cells)) =
                 stated_cells(&content).filter(|_| content.unit() == Some(&unit.id))
@@ -184,10 +173,7 @@ impl<T: Tables> View<'_, T> {
             cells.retain(|(cell, number)| {
                 number != counted.as_ref().and_then(|it| it.get(cell)).unwrap_or(&0)
             });
-            if cells
-                .iter()
-                .any(|(cell, _)| rules.part_cell(cell).is_some())
-            {
+            if cells.iter().any(|(it, _)| rules.part_cell(it).is_some()) {
                 records.push(ContraryRecord {
                     unit: unit.clone(),
                     leaf: *leaf,
@@ -207,15 +193,12 @@ impl<T: Tables> View<'_, T> {
         Ok(records)
     }
 
-    fn history(&self, unit: &UnitId, trail: &[(LeafIndex, ())]) -> Result<UnitHistory, Fault> {
+    fn history(&self, unit: &UnitId, trail: &[LeafIndex]) -> Result<UnitHistory, Fault> {
         let (mut head_changes, mut second_entries) = (Vec::new(), Vec::new());
-        for (leaf, ()) in trail {
+        for leaf in trail {
             let content = rows::parsed_leaf(self.tables, *leaf)?;
-            let changes = self.unit_changes(*leaf)?;
-            if changes
-                .iter()
-                .any(|it| it.unit == *unit && it.before.head != it.after.head)
-            {
+            let mut changes = self.unit_changes(*leaf)?.into_iter();
+            if changes.any(|it| it.unit == *unit && it.before.head != it.after.head) {
                 head_changes.push((*leaf, !matches!(*content, Leaf::Submission(_))));
             }
             if matches!(&*content, Leaf::Attest(it) if it.unit == *unit) {
@@ -224,11 +207,7 @@ impl<T: Tables> View<'_, T> {
         }
         let rivals = rows::rivals(self.tables, unit)?.into_iter().map(|it| it.0);
         let attests = rows::attests(self.tables, unit)?.into_iter().map(|it| it.1);
-        let set_aside =
-            rows::RIVALS.with_prefix(self.tables, &OtherRecords::SetAside(unit.clone()))?;
-        let strays = set_aside
-            .into_iter()
-            .filter(|(_, row)| row.standing == RivalStanding::Stray);
+        let strays = rows::strays(self.tables, unit)?.into_iter();
         Ok(UnitHistory {
             sheet: rows::sheet(self.tables, unit)?,
             head_changes,
@@ -245,15 +224,11 @@ impl<T: Tables> View<'_, T> {
         history: &UnitHistory,
     ) -> Result<(), Fault> {
         let leaf = record.leaf;
-        let later_changes = || {
-            history
-                .head_changes
-                .iter()
-                .filter(|(index, _)| *index > leaf)
-        };
-        let decision = later_changes()
-            .find(|(_, is_decision)| *is_decision)
-            .map(|it| it.0);
+        let head_changes = history.head_changes.iter();
+        let mut later_changes = head_changes.filter(|(index, _)| *index > leaf);
+        let next_change = later_changes.clone().next().map(|it| it.0);
+        let decision = later_changes.find(|(_, is_decision)| *is_decision);
+        let decision = decision.map(|it| it.0);
         let settled_by = match record.kind {
             _ if history.strays.contains(&leaf) => {
                 record.kind = RecordKind::OfClosedPrecinct;
@@ -272,11 +247,7 @@ impl<T: Tables> View<'_, T> {
             RecordKind::Recanvass | RecordKind::Recount => {
                 // Without safeguards a chair can replace an adopted count.
                 let was_adopted = history.head_changes.iter().any(|(index, _)| *index == leaf);
-                later_changes()
-                    .next()
-                    .filter(|_| was_adopted)
-                    .map(|it| it.0)
-                    .or(decision)
+                next_change.filter(|_| was_adopted).or(decision)
             }
             kind @ (RecordKind::Report
             | RecordKind::Paper
@@ -293,9 +264,7 @@ impl<T: Tables> View<'_, T> {
                     accepted.or_else(|| head.filter(|_| !history.sheet.held_for.contains(&code)))
                 } else {
                     let replacement = self.next_entry(leaf, &history.second_entries)?;
-                    replacement
-                        .or_else(|| later_changes().next().map(|it| it.0))
-                        .or(head)
+                    replacement.or(next_change).or(head)
                 }
             }
         };
@@ -326,8 +295,7 @@ fn stated_cells(leaf: &Leaf) -> Option<(RecordKind, Vec<(Cell, u64)>)> {
         return Some((RecordKind::Dispute, cells.collect()));
     }
     if let Leaf::Attest(attest) = leaf {
-        let is_paper = attest.channel == Channel::Paper;
-        let kind = if is_paper {
+        let kind = if attest.channel == Channel::Paper {
             RecordKind::Paper
         } else {
             RecordKind::SecondEntry

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use caucus::{FindingCode, Unit};
 use merkle::LeafIndex;
-use receipt::leaf::{Decision, Leaf, Scope};
+use receipt::leaf::{Decision, Leaf};
 
 use super::View;
 use super::contest::contest_cells;
@@ -59,16 +59,12 @@ impl<T: Tables> View<'_, T> {
         head: &Head,
         end: LeafIndex,
     ) -> Result<bool, Fault> {
-        let Some(contest_rules) = self.shared_rules()?.filter(|it| it.has_base_of_room()) else {
+        let Some(rules) = self.shared_rules()?.filter(|it| it.has_base_of_room()) else {
             return Ok(false);
         };
-        let sheet = self
-            .figures_of(head)?
-            .and_then(|it| it.part(&contest_rules));
-        Ok(
-            sheet.is_some_and(|it| contest_rules.has_base_above_voters(unit, &it))
-                && self.accepted_codes(unit, head, end)?.is_empty(),
-        )
+        let sheet = self.figures_of(head)?.and_then(|it| it.part(&rules));
+        let has_too_many = sheet.is_some_and(|it| rules.has_base_above_voters(unit, &it));
+        Ok(has_too_many && self.accepted_codes(unit, head, end)?.is_empty())
     }
 
     /// The findings of a head that reviewers had accepted before `end`, with keys that were not yet known to be stolen.
@@ -79,7 +75,7 @@ impl<T: Tables> View<'_, T> {
         end: LeafIndex,
     ) -> Result<Vec<FindingCode>, Fault> {
         let mut codes = Vec::new();
-        for (index, ()) in rows::TRAILS.with_prefix(self.tables, &Scope::Unit(unit.id.clone()))? {
+        for index in rows::unit_trail(self.tables, &unit.id)? {
             if let Leaf::Review(review) = &*rows::parsed_leaf(self.tables, index)?
                 && (review.of, &review.decision) == (head.hash, &Decision::Accept)
                 && index < end

@@ -19,7 +19,7 @@ use super::membership::Membership;
 use super::{UnitView, View};
 use crate::added_groups;
 use crate::count_hashes::{self, CountHashes};
-use crate::rows::{self, Area, HeadOrigin, HeadRow, Revocation, RivalStanding, SheetRow};
+use crate::rows::{self, Area, HeadOrigin, HeadRow, RivalStanding, SheetRow};
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
 
@@ -64,12 +64,9 @@ impl ComparedFinding {
         }
     }
 
-    fn with_differences(
-        finding: fn(Vec<Difference>) -> Finding,
-        differences: Vec<Difference>,
-    ) -> Self {
+    const fn with_differences(finding: Finding, differences: Vec<Difference>) -> Self {
         Self {
-            finding: finding(differences.clone()),
+            finding,
             units: Vec::new(),
             differences,
         }
@@ -114,13 +111,11 @@ impl<T: Tables> View<'_, T> {
                 .settled_by(code)
                 .map_or(FindingState::Noted, FindingState::Settled),
         };
-        Ok(findings
-            .into_iter()
-            .map(|finding| UnitFinding {
-                state: state(finding.code),
-                finding,
-            })
-            .collect())
+        let findings = findings.into_iter().map(|finding| UnitFinding {
+            state: state(finding.code),
+            finding,
+        });
+        Ok(findings.collect())
     }
 
     fn findings_without_report(
@@ -230,10 +225,8 @@ impl<T: Tables> View<'_, T> {
                 RivalStanding::Differs => {
                     let figures = rows::worksheet_of(self.tables, index)?.completed(rules);
                     let differences = caucus::differences(rules, head, &figures);
-                    findings.push(ComparedFinding::with_differences(
-                        Finding::rival_differs,
-                        differences,
-                    ));
+                    let finding = Finding::rival_differs(differences.clone());
+                    findings.push(ComparedFinding::with_differences(finding, differences));
                 }
                 RivalStanding::Superseded | RivalStanding::Voided | RivalStanding::Stray => {}
             }
@@ -244,10 +237,8 @@ impl<T: Tables> View<'_, T> {
             let mut newest_first = entries.iter().rev().map(|(_, entry)| entry);
             if let Some(entry) = newest_first.find(|it| second_entry::differs_from(it, head)) {
                 let differences = caucus::differences(rules, head, &entry.worksheet);
-                findings.push(ComparedFinding::with_differences(
-                    Finding::attest_differs,
-                    differences,
-                ));
+                let finding = Finding::attest_differs(differences.clone());
+                findings.push(ComparedFinding::with_differences(finding, differences));
             }
         }
         Ok(findings)
@@ -267,21 +258,14 @@ impl<T: Tables> View<'_, T> {
                 keys.extend(second_entry::keys_of(&rival.signers).cloned());
             }
         }
-        keys.extend(
-            rows::attests(self.tables, &unit.id)?
-                .into_iter()
-                .map(|(signer, _)| signer.key),
-        );
+        let attests = rows::attests(self.tables, &unit.id)?;
+        keys.extend(attests.into_iter().map(|(signer, _)| signer.key));
         for (_, review) in &sheet.settled {
             keys.extend(second_entry::signers_of_leaf(self.tables, *review)?);
         }
         let mut doubted = BTreeSet::new();
         for key in keys {
-            let row = rows::KEYS.get(self.tables, &key)?;
-            if matches!(
-                row.and_then(|row| row.revoked),
-                Some(Revocation::Doubted(_))
-            ) {
+            if second_entry::last_theft_revocation(self.tables, [&key])?.is_some() {
                 doubted.insert(key);
             }
         }

@@ -11,7 +11,7 @@ use super::View;
 use crate::outcome::{Head, LeafRef};
 use crate::rows;
 use crate::rows::history::UnitChange;
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{Fault, Table, Tables, corrupt};
 
 /// One leaf and what it did.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,20 +35,15 @@ impl<T: Tables> View<'_, T> {
     /// leaf. Leaves that changed no unit are included.
     pub fn changes(&self, from: LeafIndex, limit: usize) -> Result<Vec<LeafChange>, Fault> {
         let size = self.tree_size()?.get();
-        let mut changes = Vec::new();
-        let indices = (from.get()..size).take(limit);
-        for index in indices.map(LeafIndex::new) {
-            changes.push(self.leaf_change(index)?);
-        }
-        Ok(changes)
+        let indices = (from.get()..size).take(limit).map(LeafIndex::new);
+        indices.map(|index| self.leaf_change(index)).collect()
     }
 
     /// What the leaf `index` did to units, without reading the leaf itself: acts about a county or about everything
     /// name no units here.
     pub fn unit_changes(&self, index: LeafIndex) -> Result<Vec<UnitChange>, Fault> {
-        Ok(rows::UNIT_CHANGES
-            .get(self.tables, &index)?
-            .unwrap_or_default())
+        let changes = rows::UNIT_CHANGES.get(self.tables, &index)?;
+        Ok(changes.unwrap_or_default())
     }
 
     /// The figures that counted while this was a unit's head: those of its leaf, or of the record that a review took.
@@ -59,10 +54,8 @@ impl<T: Tables> View<'_, T> {
             return Ok(None);
         };
         let Leaf::Review(review) = &*leaf else {
-            return leaf
-                .worksheet()
-                .map(|it| self.complete_sheet(unit, it))
-                .transpose();
+            let sheet = leaf.worksheet();
+            return sheet.map(|it| self.complete_sheet(unit, it)).transpose();
         };
         let Decision::Take(taken) = review.decision else {
             return Ok(None);
@@ -85,12 +78,8 @@ impl<T: Tables> View<'_, T> {
     /// Every leaf about a unit, in order: its own, and the publishes, holds, withdrawals and closes that concern its
     /// county or everything. Changes of other units are left out.
     pub fn trail(&self, id: &UnitId) -> Result<Vec<LeafChange>, Fault> {
-        let unit = match rows::UNITS.get(self.tables, id)? {
-            Some(unit) => unit,
-            None => match rows::REMOVED_UNITS.get(self.tables, id)? {
-                Some(removed) => removed.unit()?,
-                None => return Ok(Vec::new()),
-            },
+        let Some(unit) = rows::known_unit(self.tables, id)? else {
+            return Ok(Vec::new());
         };
         let mut scopes = alloc::vec![Scope::All, Scope::Unit(unit.id)];
         if let Kind::Precinct { county, .. } = unit.kind {
@@ -98,11 +87,11 @@ impl<T: Tables> View<'_, T> {
         }
         let mut leaves = Vec::new();
         for scope in &scopes {
-            leaves.extend(rows::TRAILS.with_prefix(self.tables, scope)?);
+            leaves.extend(rows::trail(self.tables, scope)?);
         }
         leaves.sort_unstable();
         let mut trail = Vec::with_capacity(leaves.len());
-        for (index, ()) in leaves {
+        for index in leaves {
             let mut change = self.leaf_change(index)?;
             change.units.retain(|change| change.unit == *id);
             trail.push(change);
@@ -124,8 +113,7 @@ impl<T: Tables> View<'_, T> {
 
     /// A unit's newest report if operators have entered it, and whether its figures are those that count.
     pub fn entered_report(&self, id: &UnitId) -> Result<Option<(LeafRef, bool)>, Fault> {
-        let trail = rows::TRAILS.with_prefix(self.tables, &Scope::Unit(id.clone()))?;
-        for (index, ()) in trail.into_iter().rev() {
+        for index in rows::unit_trail(self.tables, id)?.into_iter().rev() {
             let leaf = rows::leaf_ref(self.tables, index)?;
             if let Leaf::Submission(report) = &*rows::parsed_ref(self.tables, &leaf)?
                 && report.unit == *id
@@ -139,17 +127,12 @@ impl<T: Tables> View<'_, T> {
     }
 
     fn leaf_change(&self, index: LeafIndex) -> Result<LeafChange, Fault> {
-        let bytes = rows::leaf(self.tables, index)?.ok_or(Fault::Corrupt {
-            table: Table::Leaf,
-            what: "a leaf of a trail is missing",
-        })?;
+        let bytes = rows::leaf(self.tables, index)?;
+        let bytes = bytes.ok_or(corrupt(Table::Leaf, "a leaf of a trail is missing"))?;
         let (leaf, note) = rows::parsed_entry(self.tables, index)?;
         let signatures = note.iter().flat_map(note::SignedNote::signatures);
         Ok(LeafChange {
-            leaf: LeafRef {
-                index,
-                hash: merkle::leaf_hash(&bytes),
-            },
+            leaf: LeafRef::new(index, merkle::leaf_hash(&bytes)),
             kind: leaf.kind(),
             signers: signatures.map(KeyReference::of_line).collect(),
             claimed: leaf.header().map(|header| header.time),

@@ -61,7 +61,7 @@ use crate::keys;
 use crate::outcome::{Head, LeafRef};
 use crate::rows::{self, Counts, VoucherRow};
 use crate::rule_level::{RuleChange, RuleLevel};
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::totals::{self, HeldUnits};
 
 /// Typed reads over tables, of the whole election or of one contest ([`View::of_contest`]).
@@ -167,10 +167,8 @@ impl<'a, T: Tables> View<'a, T> {
     /// the same code.
     pub fn leaves_by_code(&self, code: &ShortCode) -> Result<Vec<LeafRef>, Fault> {
         let matches = rows::LEAF_HASHES.scan(self.tables, code.prefix(), usize::MAX)?;
-        let leaves = matches.into_iter();
-        Ok(leaves
-            .map(|(hash, index)| LeafRef { index, hash })
-            .collect())
+        let to_leaf = |(hash, index)| LeafRef { index, hash };
+        Ok(matches.into_iter().map(to_leaf).collect())
     }
 
     /// The hash of a complete subtree, by its level and its index on that level. `None` if leaves of it are missing.
@@ -191,10 +189,8 @@ impl<'a, T: Tables> View<'a, T> {
     ) -> Result<InclusionProof, ProveError<Fault>> {
         let tree_size = self.tree_size().map_err(ProveError::Nodes)?;
         if size > tree_size {
-            return Err(ProveError::NotInTree {
-                index,
-                size: tree_size,
-            });
+            let size = tree_size;
+            return Err(ProveError::NotInTree { index, size });
         }
         merkle::prove_inclusion(&StoredNodes(self.tables), index, size)
     }
@@ -207,10 +203,8 @@ impl<'a, T: Tables> View<'a, T> {
     ) -> Result<ConsistencyProof, ProveError<Fault>> {
         let tree_size = self.tree_size().map_err(ProveError::Nodes)?;
         if to > tree_size {
-            return Err(ProveError::NotAnExtension {
-                from,
-                to: tree_size,
-            });
+            let to = tree_size;
+            return Err(ProveError::NotAnExtension { from, to });
         }
         merkle::prove_consistency(&StoredNodes(self.tables), from, to)
     }
@@ -276,10 +270,9 @@ impl<'a, T: Tables> View<'a, T> {
     ) -> Result<Vec<(&'r Rules, Results)>, Fault> {
         totals::results(self.tables, rules, basis).map_err(|error| match error {
             ApplyError::Fault(fault) => fault,
-            ApplyError::Refused(_) => Fault::Corrupt {
-                table: Table::CountyTotal,
-                what: "the statewide sums are beyond 64 bits",
-            },
+            ApplyError::Refused(_) => {
+                corrupt(Table::CountyTotal, "the statewide sums are beyond 64 bits")
+            }
         })
     }
 
@@ -323,12 +316,8 @@ impl<'a, T: Tables> View<'a, T> {
             return Ok(None);
         }
         let counties = rows::counties(self.tables)?;
-        Roster::new(counties, units)
-            .map(Some)
-            .map_err(|_| Fault::Corrupt {
-                table: Table::County,
-                what: "a unit's county is missing",
-            })
+        let roster = Roster::new(counties, units).map(Some);
+        roster.map_err(|_| corrupt(Table::County, "a unit's county is missing"))
     }
 
     /// The rules in force. `None` before the first manifest.
@@ -348,22 +337,18 @@ impl<'a, T: Tables> View<'a, T> {
     /// All manifest versions in their order.
     pub fn manifests(&self) -> Result<Vec<ManifestVersion>, Fault> {
         let rows = rows::MANIFESTS.all(self.tables)?.into_iter();
-        Ok(rows
-            .map(|(version, row)| ManifestVersion {
-                version,
-                index: row.index,
-                text_hash: row.text_hash,
-            })
-            .collect())
+        let versions = rows.map(|(version, row)| ManifestVersion {
+            version,
+            index: row.index,
+            text_hash: row.text_hash,
+        });
+        Ok(versions.collect())
     }
 
     /// The manifest in force for a checkpoint of this size: the last one among its leaves.
     pub fn manifest_at(&self, size: TreeSize) -> Result<Option<Manifest>, Fault> {
         let versions = self.manifests()?;
-        let last = versions
-            .iter()
-            .rfind(|version| version.index.get() < size.get());
-        match last {
+        match versions.iter().rfind(|it| it.index.get() < size.get()) {
             Some(version) => rows::manifest_at_leaf(self.tables, version.index).map(Some),
             None => Ok(None),
         }
@@ -383,10 +368,8 @@ impl<'a, T: Tables> View<'a, T> {
     pub fn keys_of(&self, role: Role) -> Result<Vec<String>, Fault> {
         let place = Place::Role(role);
         let keys = rows::KEYS.all(self.tables)?.into_iter();
-        Ok(keys
-            .filter(|(_, row)| row.is_active(&place))
-            .map(|(_, row)| row.vkey.text)
-            .collect())
+        let active = keys.filter(|(_, row)| row.is_active(&place));
+        Ok(active.map(|(_, row)| row.vkey.text).collect())
     }
 
     /// Those keys of [`View::keys_of`] that have this name. It reads no other key.
@@ -399,10 +382,8 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// The chair's keys whose reports count only if reviewers take them, because the unit's spare key has been used.
     pub fn suspended_keys(&self, unit: &UnitId) -> Result<Vec<KeyReference>, Fault> {
-        let slot = Slot::A;
-        let name = keys::slot_name(self.tables, unit, slot)?;
-        let unit = unit.clone();
-        let place = Place::Slot { unit, slot };
+        let name = keys::slot_name(self.tables, unit, Slot::A)?;
+        let place = keys::slot_place(unit, Slot::A);
         let keys = rows::keys_named(self.tables, &name)?.into_iter();
         let suspended = keys.filter(|(_, row)| row.is_suspended(&place));
         Ok(suspended.map(|(key, _)| key).collect())
@@ -521,11 +502,7 @@ impl<T: Tables> Nodes for StoredNodes<'_, T> {
     type Error = Fault;
 
     fn node(&self, level: u8, index: u64) -> Result<Hash, Fault> {
-        rows::NODES
-            .get(self.0, &(level, index))?
-            .ok_or(Fault::Corrupt {
-                table: Table::Node,
-                what: "a node of the tree is missing",
-            })
+        let node = rows::NODES.get(self.0, &(level, index))?;
+        node.ok_or(corrupt(Table::Node, "a node of the tree is missing"))
     }
 }

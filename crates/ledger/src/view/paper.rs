@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use caucus::{FindingCode, Rules, Unit, UnitId, Worksheet};
 use merkle::LeafIndex;
-use receipt::leaf::{Channel, KeyReference, Leaf, Scope};
+use receipt::leaf::{Channel, KeyReference, Leaf};
 
 use super::View;
 use crate::rows::{self, SheetRow, Signer};
@@ -144,7 +144,7 @@ impl<T: Tables> View<'_, T> {
         unit: &UnitId,
     ) -> Result<BTreeMap<LeafIndex, Vec<KeyReference>>, Fault> {
         let mut newest = BTreeMap::new();
-        for (index, ()) in rows::TRAILS.with_prefix(self.tables, &Scope::Unit(unit.clone()))? {
+        for index in rows::unit_trail(self.tables, unit)? {
             if let Leaf::Attest(attest) = &*rows::parsed_leaf(self.tables, index)?
                 && attest.unit == *unit
                 && matches!(attest.channel, Channel::Paper | Channel::Photo)

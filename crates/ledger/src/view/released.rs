@@ -11,7 +11,7 @@ use receipt::leaf::Scope;
 use super::View;
 use crate::assess::sums::CountedHead;
 use crate::rows::{self, Area, GateRow, Release};
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::{gates, totals};
 
 /// The act that decides about a scope.
@@ -117,11 +117,7 @@ impl<T: Tables> View<'_, T> {
         sums: &Totals,
         inputs: &ResultInputs,
     ) -> Result<Results, Fault> {
-        let ResultInputs {
-            roster,
-            rules,
-            scale,
-        } = inputs;
+        let (roster, rules, scale) = (&inputs.roster, &inputs.rules, &inputs.scale);
         if !rules.has_contests() {
             let results = sums.results(basis, roster.counties(), rules, scale);
             return Ok(results.map_err(|_| TOO_LARGE)?.counted(roster));
@@ -181,29 +177,22 @@ impl<T: Tables> View<'_, T> {
 
     /// The sums of the released units.
     fn released_totals(&self, basis: Basis, inputs: &ResultInputs) -> Result<Totals, Fault> {
-        let Totals {
-            counties: mut county_sums,
-            mut pools,
-            ..
-        } = self.totals(basis)?;
+        let mut totals = self.totals(basis)?;
         let global_release = gate_release(rows::GATES.get(self.tables, &Scope::All)?);
         if global_release == Release::Withheld {
-            pools.clear();
+            totals.pools.clear();
         }
         let mut counties = BTreeMap::new();
         for county in inputs.roster.counties() {
             let gate = gate_release(gates::county_gate(self.tables, &county.id)?);
             if gate == Release::Withheld {
-                county_sums.remove(&county.id);
+                totals.counties.remove(&county.id);
             }
             counties.insert(county.id.clone(), gate);
         }
-        let mut sums = Totals::of_areas(
-            county_sums,
-            pools,
-            (&inputs.rules, &inputs.roster, &inputs.scale),
-        )
-        .map_err(|_| TOO_LARGE)?;
+        let context = (&*inputs.rules, &*inputs.roster, &inputs.scale);
+        let sums = Totals::of_areas(totals.counties, totals.pools, context);
+        let mut sums = sums.map_err(|_| TOO_LARGE)?;
         for (scope, row) in rows::GATES.all(self.tables)? {
             let Scope::Unit(id) = scope else { continue };
             let Some(unit) = rows::UNITS.get(self.tables, &id)? else {
@@ -230,21 +219,13 @@ impl<T: Tables> View<'_, T> {
         release: Release,
         inputs: &ResultInputs,
     ) -> Result<(), Fault> {
-        let ResultInputs {
-            roster,
-            rules,
-            scale,
-        } = inputs;
+        let (roster, rules, scale) = (&inputs.roster, &inputs.rules, &inputs.scale);
         let sheet = rows::sheet(self.tables, &unit.id)?;
         let Some(head) = &sheet.head else {
             return Ok(());
         };
         let worksheet = rows::figures_of(self.tables, head)?;
-        let head = CountedHead {
-            unit,
-            worksheet: &worksheet,
-            standing: sheet.standing(),
-        };
+        let head = CountedHead::new(unit, &worksheet, sheet.standing());
         let Some((_, counts)) = head.contribution(basis, rules) else {
             return Ok(());
         };
@@ -263,10 +244,10 @@ struct ResultInputs {
     scale: Scale,
 }
 
-const TOO_LARGE: Fault = Fault::Corrupt {
-    table: Table::CountyTotal,
-    what: "the sums of the released units are beyond 64 bits",
-};
+const TOO_LARGE: Fault = corrupt(
+    Table::CountyTotal,
+    "the sums of the released units are beyond 64 bits",
+);
 
 fn gate_release(row: Option<GateRow>) -> Release {
     row.map_or(Release::Withheld, |row| row.release)

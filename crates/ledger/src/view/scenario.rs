@@ -6,15 +6,15 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{
-    Basis, GroupId, Ranking, Roster, Rules, Scale, Standing, Totals, TotalsError, Unit, UnitId,
-    Winners, Worksheet,
+    Basis, GroupId, Ranking, Roster, Rules, Scale, Standing, Totals, Unit, UnitId, Winners,
+    Worksheet,
 };
 use merkle::LeafIndex;
 
 use super::{Certification, View, doubt};
 use crate::outcome::Head;
 use crate::rows;
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{Fault, Table, Tables, corrupt};
 
 /// The sums of one contest with all reports, published or not.
 #[derive(Debug, Clone)]
@@ -31,18 +31,11 @@ pub struct Scenario {
 impl Scenario {
     /// The ranking of the whole contest.
     pub fn ranking(&self) -> Option<Ranking> {
-        let Self {
-            rules,
-            roster,
-            totals,
-            ..
-        } = self;
+        let (rules, roster, totals) = (&self.rules, &self.roster, &self.totals);
         let results = totals.results(Basis::Reported, roster.counties(), rules, &self.scale);
         let results = results.ok()?.counted(roster);
-        let withdrawn = self.withdrawn.iter();
-        let withdrawn: Vec<GroupId> = withdrawn
-            .filter_map(|(id, _)| rules.part_group(id))
-            .collect();
+        let withdrawn = self.withdrawn.iter().map(|(id, _)| id);
+        let withdrawn: Vec<GroupId> = withdrawn.filter_map(|id| rules.part_group(id)).collect();
         let sdes = |(unit, sheet): &(Unit, Worksheet)| {
             caucus::unit_sdes(unit, sheet, totals, roster, rules)
         };
@@ -64,13 +57,7 @@ impl Scenario {
         old: Option<&Worksheet>,
         new: Option<&Worksheet>,
     ) -> Result<bool, Fault> {
-        let Self {
-            rules,
-            roster,
-            scale,
-            totals,
-            ..
-        } = self;
+        let (rules, roster, scale) = (&self.rules, &self.roster, &self.scale);
         let [old, new] = [old, new].map(|sheet| sheet?.part(rules));
         if old == new || roster.is_test_line(unit) {
             return Ok(false);
@@ -79,14 +66,12 @@ impl Scenario {
             Basis::Reported.sheet(rules, unit, &sheet?, Standing::Received)
         };
         if let Some(sheet) = basis_sheet(old) {
-            totals
-                .remove(unit, &sheet, rules, roster, scale)
-                .map_err(corrupt)?;
+            let removed = self.totals.remove(unit, &sheet, rules, roster, scale);
+            removed.map_err(|_| MISSING_SHEET)?;
         }
         if let Some(sheet) = basis_sheet(new) {
-            totals
-                .add(unit, &sheet, rules, roster, scale)
-                .map_err(corrupt)?;
+            let added = self.totals.add(unit, &sheet, rules, roster, scale);
+            added.map_err(|_| MISSING_SHEET)?;
         }
         self.doubted_sheets.remove(&unit.id);
         Ok(true)
@@ -94,13 +79,11 @@ impl Scenario {
 
     /// Puts a unit's whole sheet in doubt, or with `None` ends the doubt. Returns whether that is a change.
     fn set_doubt(&mut self, unit: &Unit, sheet: Option<Worksheet>) -> bool {
-        match sheet.and_then(|it| it.part(&self.rules)) {
-            Some(sheet) => self
-                .doubted_sheets
-                .insert(unit.id.clone(), (unit.clone(), sheet))
-                .is_none(),
-            None => self.doubted_sheets.remove(&unit.id).is_some(),
-        }
+        let Some(sheet) = sheet.and_then(|it| it.part(&self.rules)) else {
+            return self.doubted_sheets.remove(&unit.id).is_some();
+        };
+        let entry = (unit.clone(), sheet);
+        self.doubted_sheets.insert(unit.id.clone(), entry).is_none()
     }
 }
 
@@ -112,12 +95,10 @@ impl<T: Tables> View<'_, T> {
         let (Some(rules), Some(roster), Some(scale)) = (rules, roster, self.scale()?) else {
             return Ok(None);
         };
-        let Totals {
-            counties, pools, ..
-        } = self.totals(Basis::Reported)?;
+        let sums = self.totals(Basis::Reported)?;
+        let totals = Totals::of_areas(sums.counties, sums.pools, (&rules, &roster, &scale));
         let mut scenario = Scenario {
-            totals: Totals::of_areas(counties, pools, (&rules, &roster, &scale))
-                .map_err(corrupt)?,
+            totals: totals.map_err(|_| MISSING_SHEET)?,
             withdrawn: self.withdrawals()?,
             doubted_sheets: BTreeMap::new(),
             roster: Arc::clone(&roster),
@@ -134,28 +115,18 @@ impl<T: Tables> View<'_, T> {
 
     /// Takes back a leaf, after all later ones. Returns the precincts that it had changed in the scenario's contest.
     pub fn undo(&self, scenario: &mut Scenario, leaf: LeafIndex) -> Result<Vec<Unit>, Fault> {
-        scenario
-            .withdrawn
-            .retain(|(_, withdrawal)| *withdrawal != leaf);
+        scenario.withdrawn.retain(|(_, index)| *index != leaf);
         let mut changed = Vec::new();
-        for change in self
-            .unit_changes(leaf)?
-            .into_iter()
-            .filter(doubt::may_change_doubt)
-        {
+        let changes = self.unit_changes(leaf)?.into_iter();
+        for change in changes.filter(doubt::may_change_doubt) {
             let unit = rows::known_unit(self.tables, &change.unit)?;
             let Some(unit) = unit.filter(|it| !scenario.roster.is_test_line(it)) else {
                 continue;
             };
-            let (before, after) = (
-                self.sheet_of(change.before.head)?,
-                self.sheet_of(change.after.head)?,
-            );
+            let old_head = change.before.head;
+            let (before, after) = (self.sheet_of(old_head)?, self.sheet_of(change.after.head)?);
             let has_changed = scenario.exchange(&unit, after.as_ref(), before.as_ref())?;
-            let in_doubt = change
-                .before
-                .head
-                .map(|head| self.was_in_doubt(&unit, &head, leaf));
+            let in_doubt = old_head.map(|head| self.was_in_doubt(&unit, &head, leaf));
             let was_in_doubt = in_doubt.transpose()? == Some(true);
             if scenario.set_doubt(&unit, before.filter(|_| was_in_doubt)) || has_changed {
                 changed.push(unit);
@@ -184,10 +155,8 @@ impl<T: Tables> View<'_, T> {
         certification: LeafIndex,
     ) -> Result<Vec<Unit>, Fault> {
         let mut changed = BTreeMap::new();
-        for leaf in (totals.get()..self.tree_size()?.get())
-            .rev()
-            .map(LeafIndex::new)
-        {
+        let end = self.tree_size()?.get();
+        for leaf in (totals.get()..end).rev().map(LeafIndex::new) {
             if leaf > certification || self.changes_figures(leaf)? {
                 let units = self.undo(scenario, leaf)?.into_iter();
                 changed.extend(units.map(|unit| (unit.id.clone(), unit)));
@@ -211,9 +180,7 @@ impl<T: Tables> View<'_, T> {
     }
 }
 
-const fn corrupt(_: TotalsError) -> Fault {
-    Fault::Corrupt {
-        table: Table::CountyTotal,
-        what: "the sums do not contain a precinct's sheet",
-    }
-}
+const MISSING_SHEET: Fault = corrupt(
+    Table::CountyTotal,
+    "the sums do not contain a precinct's sheet",
+);

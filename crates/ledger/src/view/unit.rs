@@ -85,19 +85,12 @@ pub struct Marks {
 impl Marks {
     /// Those that are set, by name.
     pub fn names(self) -> impl Iterator<Item = &'static str> {
-        let Self {
-            corrected,
-            disputed,
-            recanvassed,
-            recounted,
-            late,
-        } = self;
         let all = [
-            (corrected, "corrected"),
-            (disputed, "disputed"),
-            (recanvassed, "recanvassed"),
-            (recounted, "recounted"),
-            (late, "late"),
+            (self.corrected, "corrected"),
+            (self.disputed, "disputed"),
+            (self.recanvassed, "recanvassed"),
+            (self.recounted, "recounted"),
+            (self.late, "late"),
         ];
         all.into_iter()
             .filter(|(mark, _)| mark.is_set())
@@ -180,10 +173,7 @@ pub struct CountAgainView {
 impl Mark {
     /// Whether it is set.
     pub const fn is_set(self) -> bool {
-        match self {
-            Self::Set => true,
-            Self::Unset => false,
-        }
+        matches!(self, Self::Set)
     }
 
     const fn from_bool(is_set: bool) -> Self {
@@ -199,9 +189,8 @@ impl<T: Tables> View<'_, T> {
             else {
                 return Ok(None);
             };
-            return Ok(self
-                .includes_unit(&unit.unit)?
-                .then(|| unit.for_contest(&rules)));
+            let is_included = self.includes_unit(&unit.unit)?;
+            return Ok(is_included.then(|| unit.for_contest(&rules)));
         }
         if let Some(unit) = rows::UNITS.get(self.tables, id)? {
             return self.unit_view(unit, Membership::InForce).map(Some);
@@ -293,10 +282,7 @@ impl<T: Tables> View<'_, T> {
         }
         rows.sort_unstable_by_key(|(index, _)| *index);
         let view = |(index, row): (LeafIndex, RivalRow)| RivalView {
-            leaf: LeafRef {
-                index,
-                hash: row.hash,
-            },
+            leaf: LeafRef::new(index, row.hash),
             standing: row.standing,
             signers: row.signers,
         };
@@ -334,27 +320,20 @@ impl<T: Tables> View<'_, T> {
 
     fn disputes(&self, unit: &UnitId) -> Result<Vec<DisputeView>, Fault> {
         let rows = rows::DISPUTES.with_prefix(self.tables, unit)?.into_iter();
-        Ok(rows
-            .map(|(index, row)| DisputeView {
-                leaf: LeafRef {
-                    index,
-                    hash: row.hash,
-                },
-                of: row.head_hash,
-                by: row.signer,
-                answer: row.answer,
-            })
-            .collect())
+        let views = rows.map(|(index, row)| DisputeView {
+            leaf: LeafRef::new(index, row.hash),
+            of: row.head_hash,
+            by: row.signer,
+            answer: row.answer,
+        });
+        Ok(views.collect())
     }
 
     fn counts_again(&self, unit: &UnitId) -> Result<Vec<CountAgainView>, Fault> {
         let mut views = Vec::new();
         for (index, row) in rows::RECOUNTS.with_prefix(self.tables, unit)? {
             views.push(CountAgainView {
-                leaf: LeafRef {
-                    index,
-                    hash: row.hash,
-                },
+                leaf: LeafRef::new(index, row.hash),
                 kind: row.kind,
                 adopted: row.adopted,
                 worksheet: rows::worksheet_of(self.tables, index)?,

@@ -39,19 +39,13 @@ impl Worth {
 
     /// A sheet with the delegates that the rules give, in place of those that it reports.
     pub fn by_rules(&self, sheet: &Worksheet, recomputed: &caucus::Recomputed) -> Worksheet {
+        let rules = &self.rules;
         // An award's result is one column: its delegates.
-        let delegates = self
-            .rules
-            .award()
-            .and_then(|_| self.rules.form().result().columns().next());
+        let result = rules.form().result().columns().next();
+        let delegates = rules.award().and(result);
         let cells = delegates.into_iter().flat_map(|column| {
-            let groups = self.rules.groups().iter();
-            groups.map(move |group| {
-                (
-                    Cell::of(column, &group.id),
-                    recomputed.by.get(&group.id).get(),
-                )
-            })
+            let groups = rules.groups().iter().map(|group| &group.id);
+            groups.map(move |id| (Cell::of(column, id), recomputed.by.get(id).get()))
         });
         sheet.clone().with(cells)
     }
