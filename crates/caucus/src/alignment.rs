@@ -6,6 +6,7 @@
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
+use core::iter::once;
 
 use crate::column::{Cell, ColumnId};
 use crate::count::{Delegates, People};
@@ -37,11 +38,10 @@ impl Alignments {
             return Self::default();
         };
         let inputs = award.reads();
-        let to_people = |count: u64| People::of_sum(count);
         Self {
             attendees: rules.attendees(worksheet),
-            first: sum_columns(rules, worksheet, &inputs.first, to_people),
-            last: sum_columns(rules, worksheet, &inputs.last, to_people),
+            first: sum_columns(rules, worksheet, &inputs.first, People::of_sum),
+            last: sum_columns(rules, worksheet, &inputs.last, People::of_sum),
             reported: sum_columns(rules, worksheet, rules.form().result(), Delegates::of_sum),
             ties: worksheet.ties.clone(),
         }
@@ -89,11 +89,7 @@ impl From<Alignments> for Worksheet {
         let delegates =
             delegates.map(|(group, count)| (Cell::of(ColumnId::DELEGATES, group), count.get()));
         // In the order of a sheet's cells.
-        let cells = [attendees]
-            .into_iter()
-            .chain(delegates)
-            .chain(last)
-            .chain(first);
+        let cells = once(attendees).chain(delegates).chain(last).chain(first);
         Self::new(cells, alignments.ties)
     }
 }

@@ -4,6 +4,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use alloc::{format, vec};
+use core::iter::once;
 
 use crate::count::Delegates;
 use crate::headline::{Sentence, format_margin};
@@ -59,26 +60,19 @@ impl Ranking {
     /// The words for figures that differ from the certified ones. `precincts` are those that have changed.
     pub fn words_of_correction(&self, precincts: &[String]) -> Vec<Sentence> {
         const MAX_NAMED: usize = 3;
+        let count = with_commas(&precincts.len());
         let (cause, names) = match precincts.len() {
-            0 => ("A later change".to_string(), &[][..]),
-            1..=MAX_NAMED => (
-                format!("A correction in {}", listed(precincts, "and")),
-                precincts,
-            ),
-            count => (
-                format!("A correction in {} precincts", with_commas(&count)),
-                &[][..],
-            ),
+            0 => ("A later change".to_string(), Vec::new()),
+            1..=MAX_NAMED => {
+                let names = listed(precincts, "and");
+                (format!("A correction in {names}"), precincts.to_vec())
+            }
+            _ => (format!("A correction in {count} precincts"), Vec::new()),
         };
         let text = format!("{cause} gives another outcome, which is not certified");
-        let mut sentences = vec![Sentence {
-            further: names.to_vec(),
-            ..Sentence::new("corrected", [], with_commas(&precincts.len()), text)
-        }];
-        let (pass, fail) = (
-            ("would_pass", "It would pass"),
-            ("would_fail", "It would fail"),
-        );
+        let mut sentences = vec![Sentence::new("corrected", [], count, text).with_further(names)];
+        let pass = ("would_pass", "It would pass");
+        let fail = ("would_fail", "It would fail");
         sentences.extend(self.so_far_text(pass, fail));
         let winners = self.winners();
         if self.elects() && !winners.is_in_doubt {
@@ -92,28 +86,22 @@ impl Ranking {
         let mut sentences = self.standings_text(|line| {
             let (kind, text) = if line.seat == Seat::In { pass } else { fail };
             let title = self.in_favour().map(|_| Sentence::plain(kind, text));
-            title
-                .into_iter()
-                .chain(self.needed_text(line, false))
-                .collect()
+            let needed = self.needed_text(line, false);
+            title.into_iter().chain(needed).collect()
         });
         let units = self.being_checked().iter();
         let units: Vec<String> = units.map(|it| it.name.clone()).collect();
         if !units.is_empty() {
             let names = listed(&units, "and");
             let text = format!("The figures of {names} cannot be right, and decide the outcome");
-            sentences.push(Sentence {
-                further: units,
-                ..Sentence::plain("cannot_be_right", &text)
-            });
+            sentences.push(Sentence::plain("cannot_be_right", &text).with_further(units));
         }
         if self.method().is_partial() {
             // Such a count gives no seats.
             sentences.retain(|it| it.kind != "last_seat");
-            let title = sentences
-                .first_mut()
-                .filter(|it| it.kind == "leading_for_seats");
-            if let Some((title, replacement)) = title.zip(self.most_votes_title()) {
+            if let Some((title, replacement)) = sentences.first_mut().zip(self.most_votes_title())
+                && title.kind == "leading_for_seats"
+            {
                 *title = replacement;
             }
             let text = "This count does not decide the contest";
@@ -155,19 +143,13 @@ impl Ranking {
                 Some(true) => Sentence::plain("passed", "Passed"),
                 Some(false) | None => Sentence::plain("failed", "Failed"),
             };
-            return [title]
-                .into_iter()
-                .chain(self.needed_text(answer, true))
-                .collect();
+            return once(title).chain(self.needed_text(answer, true)).collect();
         }
         if self.division.is_some() {
             let has_votes = !self.first().0.is_empty();
             let lead = has_votes.then(|| self.margin_text().unwrap_or_else(|| self.lead_text()));
-            return self
-                .words_of_delegates(true)
-                .into_iter()
-                .chain(lead)
-                .collect();
+            let sentences = self.words_of_delegates(true);
+            return sentences.into_iter().chain(lead).collect();
         }
         if !self.elects() {
             return self.most_votes_text();
@@ -182,10 +164,8 @@ impl Ranking {
         let mut sentences = vec![Sentence::new(kind, elected, String::new(), text)];
         if winners.elected.len() == usize::from(self.method().seats()) {
             sentences.extend(self.margin_text());
-            sentences.extend(
-                self.tested_line()
-                    .and_then(|line| self.needed_text(line, true)),
-            );
+            let tested = self.tested_line();
+            sentences.extend(tested.and_then(|line| self.needed_text(line, true)));
         } else {
             sentences.extend(self.unfilled_text(&winners));
         }
@@ -212,7 +192,7 @@ impl Ranking {
         let mut sentences = self.words_so_far();
         if let Some(title) = self.most_votes_title() {
             let margin = self.margin_text().filter(|_| self.method().seats() == 1);
-            sentences.splice(..1, [title].into_iter().chain(margin));
+            sentences.splice(..1, once(title).chain(margin));
         }
         sentences
     }
@@ -237,14 +217,10 @@ impl Ranking {
         let seats = usize::from(self.method().seats());
         let Some(pair @ [last, next]) = self.candidates().get(seats.saturating_sub(1)..=seats)
         else {
-            return (seats == 1)
-                .then(|| self.lead_text())
-                .filter(|_| self.candidates().len() == 1);
+            return (seats == 1 && self.candidates().len() == 1).then(|| self.lead_text());
         };
-        let margin = last
-            .total
-            .minus(&next.total)
-            .filter(|_| last.seat == Seat::In)?;
+        let margin = last.total.minus(&next.total);
+        let margin = margin.filter(|_| last.seat == Seat::In)?;
         let [last, next] = [last, next].map(|line| self.join_names([line], ""));
         let (kind, number, noun) = match self.measure {
             Measure::Delegates => ("delegates_more", format_margin(&margin), "state delegates"),
@@ -269,35 +245,21 @@ impl Ranking {
         let short = self.tested_line().filter(|it| it.seat == Seat::Short);
         if short.is_some() || causes.is_empty() {
             let none = || Sentence::plain("no_other_candidate", "No other candidate has a vote");
-            causes.push(
-                short
-                    .and_then(|line| self.needed_text(line, true))
-                    .unwrap_or_else(none),
-            );
-            let text = "The party must settle how to fill the open seats";
-            let text = if vacant == 1 {
-                text.trim_end_matches('s')
-            } else {
-                text
-            };
-            causes.push(Sentence::new(
-                "seats_to_fill",
-                [],
-                vacant.to_string(),
-                text.into(),
-            ));
+            let needed = short.and_then(|line| self.needed_text(line, true));
+            causes.push(needed.unwrap_or_else(none));
+            let mut text = "The party must settle how to fill the open seat".to_string();
+            if vacant != 1 {
+                text.push('s');
+            }
+            causes.push(Sentence::new("seats_to_fill", [], vacant.to_string(), text));
         }
         let verb = if vacant == 1 { "is" } else { "are" };
-        let summary = (vacant < seats).then(|| Sentence {
-            further: vec![seats.to_string()],
-            ..Sentence::new(
-                "unfilled",
-                [],
-                vacant.to_string(),
-                format!("{vacant} of {seats} seats {verb} not filled"),
-            )
-        });
-        summary.into_iter().chain(causes).collect()
+        if vacant < seats {
+            let text = format!("{vacant} of {seats} seats {verb} not filled");
+            let summary = Sentence::new("unfilled", [], vacant.to_string(), text);
+            causes.insert(0, summary.with_further(vec![seats.to_string()]));
+        }
+        causes
     }
 
     /// The tie, the withdrawals and the write-ins that leave a seat open.
@@ -308,10 +270,8 @@ impl Ranking {
         };
         let names = |ids, conjunction| self.join_names(self.among(ids), conjunction);
         if !winners.tied.is_empty() {
-            let text = format!(
-                "{} are tied. The party must break the tie",
-                names(&winners.tied, "and")
-            );
+            let names = names(&winners.tied, "and");
+            let text = format!("{names} are tied. The party must break the tie");
             add("tie_to_break", &winners.tied, String::new(), text);
         }
         if !winners.withdrawn.is_empty() {
@@ -365,10 +325,7 @@ impl Ranking {
             ),
         };
         let text = format!("{lead_in} {rule}, which is {needed}");
-        Some(Sentence {
-            further: vec![base, share, needed],
-            ..Sentence::new(kind, [line], votes, text)
-        })
+        Some(Sentence::new(kind, [line], votes, text).with_further(vec![base, share, needed]))
     }
 
     /// The candidates with these ids, the best first.
@@ -386,11 +343,8 @@ impl Sentence {
     /// Says which open precincts can change an outcome. Without any, it is an unrecorded game of chance. `further` has the
     /// number of precincts for each [`OpenReason`].
     pub fn can_change(open: &BTreeMap<OpenReason, u64>, is_certified: bool) -> Self {
-        let causes: Vec<String> = open
-            .iter()
-            .map(|(it, count)| it.count_phrase(*count))
-            .collect();
-        let causes = match listed(&causes, "and") {
+        let causes = open.iter().map(|(it, count)| it.count_phrase(*count));
+        let causes = match listed(&causes.collect::<Vec<_>>(), "and") {
             none if none.is_empty() => "An unrecorded game of chance".to_string(),
             one if open.values().eq([&1]) => one.replacen('1', "The", 1),
             causes => format!("The {causes}"),
@@ -401,10 +355,7 @@ impl Sentence {
             ("can_change", "can")
         };
         let counts = OpenReason::ALL.map(|it| with_commas(open.get(&it).unwrap_or(&0)));
-        Self {
-            further: counts.into(),
-            ..Self::plain(kind, &format!("{causes} {verb} change this"))
-        }
+        Self::plain(kind, &format!("{causes} {verb} change this")).with_further(counts.into())
     }
 
     /// Says that there are open precincts, and that they cannot change an outcome.

@@ -53,13 +53,9 @@ impl Rules {
             Some(answer) => format!("“{}”", answer.name),
             None => "a winner".to_string(),
         };
-        let threshold_text = threshold.map(|threshold| {
-            format!(
-                "{subject} needs {} of {}",
-                threshold.in_words(),
-                self.base_name()
-            )
-        });
+        let base = self.base_name();
+        let threshold_text =
+            threshold.map(|it| format!("{subject} needs {} of {base}", it.in_words()));
         seats_text.into_iter().chain(threshold_text).collect()
     }
 
@@ -124,10 +120,8 @@ impl Rules {
             Some(Base::Room(column, deducted)) => (room(column), deducted.map_or(0, &room)),
             Some(Base::Votes) => {
                 let groups = self.groups().iter().filter(|it| !it.id.is_abstention());
-                (
-                    groups.map(|it| votes(&it.id)).fold(0, u64::saturating_add),
-                    0,
-                )
+                let counts = groups.map(|it| votes(&it.id));
+                (counts.fold(0, u64::saturating_add), 0)
             }
         };
         BaseTerms { gross, deducted }

@@ -56,11 +56,7 @@ impl Basis {
         let mut rows = Vec::with_capacity(rules.groups().len());
         let mut results = Vec::with_capacity(rules.groups().len());
         let numbers_of = |column| (column, worksheet.numbers(column, rules));
-        let mut columns: Vec<_> = form
-            .columns()
-            .iter()
-            .map(|column| numbers_of(column.id))
-            .collect();
+        let mut columns: Vec<_> = form.columns().iter().map(|it| numbers_of(it.id)).collect();
         let mut terms: Vec<_> = form.result().columns().map(numbers_of).collect();
         for group in rules.groups() {
             let awarded = rules_award.as_ref().map(|award| award.get(&group.id));
@@ -82,10 +78,7 @@ impl Basis {
         // With an award the numbers of the room are not added up.
         if rules.award().is_none() {
             let room = form.room().iter();
-            push_rows(
-                &mut rows,
-                room.map(|column| worksheet.number(column.id, None)),
-            );
+            push_rows(&mut rows, room.map(|it| worksheet.number(it.id, None)));
             results.resize(rows.len(), Delegates::ZERO);
         }
         Some(BasisSheet {

@@ -51,20 +51,14 @@ pub struct Prints {
 impl Prints {
     /// A sheet's prints.
     pub fn of(rules: &Rules, worksheet: &Worksheet) -> Self {
-        // Delegates follow from people, so they add no information.
-        let result = rules
-            .award()
-            .and_then(|_| rules.form().result().columns().next());
-        let columns = rules.form().columns().iter().map(|column| column.id);
-        let columns: Vec<ColumnId> = columns.filter(|column| Some(*column) != result).collect();
+        let columns = compared_columns(rules);
         let mut all_text = String::new();
         let mut prints = Self::default();
         let mut first_people = None;
         for column in &columns {
             let cells = worksheet.column(*column);
-            let people = cells
-                .iter()
-                .fold(0_u64, |sum, (_, size)| sum.saturating_add(*size));
+            let sizes = cells.iter().map(|(_, size)| *size);
+            let people = sizes.fold(0, u64::saturating_add);
             let (text, groups) = column_print(*column, cells);
             all_text.push_str(&text);
             if people > COLUMN_PEOPLE && groups >= COLUMN_MIN_GROUPS {
@@ -72,16 +66,22 @@ impl Prints {
             }
             first_people.get_or_insert(people);
         }
-        let is_distinct =
-            columns.len() > 1 && first_people.is_some_and(|people| people > ROW_PEOPLE);
         let is_distinct = if rules.has_contests() {
             is_distinctive(rules, worksheet)
         } else {
-            is_distinct
+            columns.len() > 1 && first_people.is_some_and(|people| people > ROW_PEOPLE)
         };
         prints.all = Some(all_text).filter(|_| is_distinct);
         prints
     }
+}
+
+/// The columns of people or votes. Delegates follow from people, so they add no information.
+fn compared_columns(rules: &Rules) -> Vec<ColumnId> {
+    let first_result = rules.form().result().columns().next();
+    let result = rules.award().and(first_result);
+    let columns = rules.form().columns().iter().map(|column| column.id);
+    columns.filter(|column| Some(*column) != result).collect()
 }
 
 /// Whether a sheet with contests has enough votes that another precinct hardly has the same by chance.
@@ -149,21 +149,9 @@ pub fn differences<N: Copy + Into<Option<u64>>>(
 impl Finding {
     /// Other precincts have the same counts in every column.
     pub fn duplicate_row(rules: &Rules, twins: &[UnitId]) -> Self {
-        let result = rules
-            .award()
-            .and_then(|_| rules.form().result().columns().next());
-        let columns = rules.form().columns().iter().map(|column| column.id);
-        let columns: Vec<ColumnId> = columns.filter(|column| Some(*column) != result).collect();
+        let columns = compared_columns(rules);
         let names: Vec<&str> = columns.iter().map(ColumnId::as_str).collect();
-        let suffix = match rules.award() {
-            Some(_) => " alignment",
-            None => "",
-        };
-        let figures = alloc::format!(
-            "same {}{suffix} as {}",
-            names.join(" and "),
-            join_ids(twins)
-        );
+        let figures = duplicate_text(rules, &names.join(" and "), twins);
         let cells = columns.into_iter().map(Cell::total);
         Self::new(FindingCode::DuplicateRow, cells.collect(), figures)
     }
@@ -171,11 +159,7 @@ impl Finding {
     /// Other precincts have the same counts in one column.
     pub fn duplicate_half(rules: &Rules, column: ColumnId, twins: &[UnitId]) -> Self {
         let cells = alloc::vec![Cell::total(column)];
-        let suffix = match rules.award() {
-            Some(_) => " alignment",
-            None => "",
-        };
-        let figures = alloc::format!("same {column}{suffix} as {}", join_ids(twins));
+        let figures = duplicate_text(rules, column.as_str(), twins);
         Self::new(FindingCode::DuplicateHalf, cells, figures)
     }
 
@@ -189,22 +173,17 @@ impl Finding {
 
     /// A group that has withdrawn, if the sheet counts people or delegates for it.
     pub fn withdrawn_group(rules: &Rules, group: &GroupId, worksheet: &Worksheet) -> Option<Self> {
-        let columns = rules.form().columns().iter();
-        let cells: Vec<(Cell, u64)> = columns
-            .map(|column| {
-                let number = worksheet.number(column.id, Some(group));
-                (Cell::of(column.id, group), number)
-            })
-            .collect();
-        let figures: Vec<String> = cells
-            .iter()
-            .map(|(cell, number)| match cell.column {
+        let (mut nonzero, mut figures) = (Vec::new(), Vec::new());
+        for column in rules.form().columns() {
+            let number = worksheet.number(column.id, Some(group));
+            figures.push(match column.id {
                 ColumnId::DELEGATES => alloc::format!("{number} delegates"),
-                column => alloc::format!("{column} {number}"),
-            })
-            .collect();
-        let nonzero = cells.into_iter().filter(|(_, number)| *number > 0);
-        let nonzero: Vec<Cell> = nonzero.map(|(cell, _)| cell).collect();
+                id => alloc::format!("{id} {number}"),
+            });
+            if number > 0 {
+                nonzero.push(Cell::of(column.id, group));
+            }
+        }
         let code = FindingCode::WithdrawnGroup;
         (!nonzero.is_empty()).then(|| Self::new(code, nonzero, figures.join(", ")))
     }
@@ -228,12 +207,10 @@ impl Finding {
     }
 
     fn differs(code: FindingCode, source: &str, differences: Vec<Difference>) -> Self {
-        let figures: Vec<String> = differences
-            .iter()
-            .map(|Difference { cell, head, other }| {
-                alloc::format!("{cell}: the head says {head}, {source} {other}")
-            })
-            .collect();
+        let describe = |Difference { cell, head, other }: &Difference| {
+            alloc::format!("{cell}: the head says {head}, {source} {other}")
+        };
+        let figures: Vec<String> = differences.iter().map(describe).collect();
         let cells = differences.into_iter().map(|it| it.cell).collect();
         Self::new(code, cells, figures.join("; "))
     }
@@ -267,9 +244,11 @@ impl Finding {
     }
 }
 
-fn join_ids(units: &[UnitId]) -> String {
-    let names: Vec<&str> = units.iter().map(UnitId::as_str).collect();
-    names.join(", ")
+/// `same first alignment as 12, 13`.
+fn duplicate_text(rules: &Rules, columns: &str, units: &[UnitId]) -> String {
+    let suffix = rules.award().map_or("", |_| " alignment");
+    let ids: Vec<&str> = units.iter().map(UnitId::as_str).collect();
+    alloc::format!("same {columns}{suffix} as {}", ids.join(", "))
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use crate::id::GroupId;
 use crate::roster::{Kind, Unit};
 use crate::rules::{AwardRules, Rules};
 use crate::steps::Step;
-use crate::tie::{Tie, TieKind};
+use crate::tie::TieKind;
 use crate::viability::{Threshold, Viability, threshold};
 use crate::worksheet::Worksheet;
 use shares::Shares;
@@ -73,15 +73,8 @@ pub fn delegates_to_elect(rules: &Rules, unit: &Unit, attendees: People) -> Dele
 /// The award the rules give for this sheet.
 pub fn award(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Award {
     let counts = Alignments::of(rules, worksheet);
-    apply_ties(
-        compute_award(rules, unit, &counts, StepLog::recording()),
-        &counts.ties,
-    )
-}
-
-/// Settles an award with the games of chance that the sheet records.
-pub(crate) fn settle_ties(award: Award, counts: &Alignments) -> Award {
-    apply_ties(award, &counts.ties)
+    let award = compute_award(rules, unit, &counts, StepLog::recording());
+    settle_ties(award, &counts)
 }
 
 /// The award before any game of chance is settled, without its steps, which would take longer than the award.
@@ -103,12 +96,8 @@ impl Award {
         match self {
             Self::Settled { by: awards, .. } => {
                 let awarded = |group: &GroupId| awards.get(group).copied().unwrap_or_default();
-                let ok = awards
-                    .iter()
-                    .all(|(group, count)| reported.get(group) == *count);
-                ok && reported
-                    .iter()
-                    .all(|(group, count)| awarded(group) == count)
+                let mut groups = awards.keys().chain(reported.groups());
+                groups.all(|group| awarded(group) == reported.get(group))
             }
             Self::TieToBreak(tie) => tie.permits(reported),
             Self::OneDelegate { .. } => reported.total().get() == 1,
@@ -181,12 +170,12 @@ impl TieToBreak {
 ///
 /// A record fits if it has the tie's kind, is settled for one of the groups still in the tie, and names either those
 /// groups or all groups that were in it at first (straws are drawn once for several prizes).
-fn apply_ties(award: Award, recorded: &[Tie]) -> Award {
+pub(crate) fn settle_ties(award: Award, counts: &Alignments) -> Award {
     let Award::TieToBreak(mut tie) = award else {
         return award;
     };
     let initial_groups = tie.groups.clone();
-    for record in recorded {
+    for record in &counts.ties {
         let fits = record.kind() == tie.kind
             && (record.groups() == tie.groups || record.groups() == initial_groups)
             && tie.groups.contains(record.settled_for());
@@ -233,15 +222,11 @@ fn compute_award(rules: &Rules, unit: &Unit, counts: &Alignments, mut log: StepL
     let to_elect = delegates_to_elect(rules, unit, attendees);
     let threshold = threshold(rules, to_elect, attendees);
     if threshold == Threshold::WholeRoom {
-        return Award::OneDelegate {
-            largest: largest_groups(counts),
-        };
+        let largest = largest_groups(counts);
+        return Award::OneDelegate { largest };
     }
-    let viable: Vec<(&GroupId, People)> = counts
-        .last
-        .iter()
-        .filter(|(_, size)| threshold.viability(*size) == Viability::Viable)
-        .collect();
+    let mut viable: Vec<(&GroupId, People)> = counts.last.iter().collect();
+    viable.retain(|(_, size)| threshold.viability(*size) == Viability::Viable);
     if viable.is_empty() {
         return Award::NobodyViable { threshold };
     }
@@ -264,12 +249,9 @@ fn compute_award(rules: &Rules, unit: &Unit, counts: &Alignments, mut log: StepL
 /// The groups with the largest final count, if it is above zero.
 fn largest_groups(counts: &Alignments) -> Vec<GroupId> {
     let max = counts.last.iter().map(|(_, size)| size).max();
-    counts
-        .last
-        .iter()
-        .filter(|(_, size)| Some(*size) == max && *size > People::ZERO)
-        .map(|(group, _)| group.clone())
-        .collect()
+    let groups = counts.last.iter();
+    let largest = groups.filter(|(_, size)| Some(*size) == max && *size > People::ZERO);
+    largest.map(|(group, _)| group.clone()).collect()
 }
 
 /// R4: the `surplus` smallest of the viable groups must realign. Each of the others gets one delegate, because there
@@ -286,10 +268,8 @@ fn merge_smallest(viable: Vec<(&GroupId, People)>, surplus: u64, mut log: StepLo
         if to_merge == 0 || count > to_merge || tied == 0 {
             let groups = remaining.iter().filter(is_smallest);
             let groups = groups.map(|(group, _)| (*group).clone()).collect();
-            let so_far = remaining
-                .iter()
-                .map(|(group, _)| ((*group).clone(), one))
-                .collect();
+            let so_far = remaining.iter().map(|(group, _)| ((*group).clone(), one));
+            let so_far = so_far.collect();
             return if to_merge == 0 {
                 Award::Settled {
                     by: so_far,

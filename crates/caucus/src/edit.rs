@@ -141,9 +141,7 @@ fn fold_name(name: &str) -> String {
             || !matches!(character, '\0'..='\u{7f}' | '\u{2000}'..='\u{206f}')
     };
     let letters = name.chars().filter(is_letter);
-    letters
-        .map(|character| character.to_ascii_lowercase())
-        .collect()
+    letters.map(|it| it.to_ascii_lowercase()).collect()
 }
 
 impl EditSubject {

@@ -57,11 +57,9 @@ impl Finding {
         } else {
             &[ColumnId::FINAL]
         };
-        Self {
-            code: FindingCode::TotalsDiffer,
-            cells: columns.iter().copied().map(Cell::total).collect(),
-            figures: alloc::format!("first {first}, final {last}"),
-        }
+        let cells = columns.iter().copied().map(Cell::total).collect();
+        let figures = alloc::format!("first {first}, final {last}");
+        Self::new(FindingCode::TotalsDiffer, cells, figures)
     }
 
     /// Its severity.
@@ -81,7 +79,7 @@ impl Finding {
     }
 
     fn with_groups(&self, message: &str) -> String {
-        let groups: Vec<&str> = self.groups().collect();
+        let groups = self.groups();
         if groups.is_empty() {
             message.to_string()
         } else {
@@ -103,7 +101,7 @@ impl Finding {
 
     /// For headquarters: the code, the places and the figures.
     pub fn for_headquarters(&self) -> String {
-        let groups: Vec<&str> = self.groups().collect();
+        let groups = self.groups();
         if groups.is_empty() {
             alloc::format!("{}: {}", self.code, self.figures)
         } else {
@@ -112,7 +110,7 @@ impl Finding {
     }
 
     /// The groups that it is about, each once, in the order of its cells.
-    fn groups(&self) -> impl Iterator<Item = &str> {
+    fn groups(&self) -> Vec<&str> {
         let groups = self.cells.iter().filter_map(|cell| cell.group.as_ref());
         let mut unique: Vec<&str> = Vec::new();
         for group in groups {
@@ -120,6 +118,6 @@ impl Finding {
                 unique.push(group.as_str());
             }
         }
-        unique.into_iter()
+        unique
     }
 }

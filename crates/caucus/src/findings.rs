@@ -29,12 +29,10 @@ use crate::worksheet::Worksheet;
 pub fn findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec<Finding> {
     if rules.has_contests() {
         let sheet = rules.of_unit(unit);
-        let found = sheet
-            .parts()
-            .flat_map(|part| part_findings(unit, part, worksheet));
-        return found
-            .chain(districts::split_findings(unit, sheet, worksheet))
-            .collect();
+        let parts = sheet.parts();
+        let found = parts.flat_map(|part| part_findings(unit, part, worksheet));
+        let across_parts = districts::split_findings(unit, sheet, worksheet);
+        return found.chain(across_parts).collect();
     }
     let mut findings = match rules.award() {
         Some(_) => award_findings(unit, rules, &Alignments::of(rules, worksheet)),
@@ -67,9 +65,8 @@ fn award_findings(unit: &Unit, rules: &Rules, counts: &Alignments) -> Vec<Findin
     let rows = rows(rules, counts);
     let seats = match threshold {
         Threshold::AtLeast { people: needed, .. } if each_gets_one => {
-            planned.max(Delegates::of_sum(count_viable(&rows, needed, |row| {
-                row.last
-            })))
+            let viable = count_viable(&rows, needed, |row| row.last);
+            planned.max(Delegates::of_sum(viable))
         }
         Threshold::AtLeast { .. } | Threshold::WholeRoom => planned,
     };
@@ -144,12 +141,7 @@ fn rows<'a>(rules: &'a Rules, counts: &Alignments) -> Vec<Row<'a>> {
         last: advance_to(&mut last, id),
         awarded: advance_to(&mut awarded, id),
     };
-    rules
-        .groups()
-        .iter()
-        .map(|group| &group.id)
-        .map(row)
-        .collect()
+    rules.groups().iter().map(|it| &it.id).map(row).collect()
 }
 
 /// Advances a column to this group and returns its count. 0 if the column does not list the group.
@@ -163,10 +155,7 @@ fn advance_to<'a, T: Default>(
 }
 
 fn cells(columns: &[ColumnId], group: &GroupId) -> Vec<Cell> {
-    columns
-        .iter()
-        .map(|column| Cell::of(*column, group))
-        .collect()
+    columns.iter().map(|it| Cell::of(*it, group)).collect()
 }
 
 fn column_finding(code: FindingCode, column: ColumnId, figures: String) -> Finding {
@@ -272,25 +261,23 @@ impl SheetFacts<'_> {
         let is_locked =
             self.each_gets_one || self.count_viable(needed, |row| row.first) <= self.seats.get();
         for row in &self.rows {
-            let Row {
-                group, first, last, ..
-            } = row;
+            let (group, first, last) = (row.group, row.first, row.last);
             let mut report = |code| {
                 let marked = cells(&[ColumnId::FIRST, ColumnId::FINAL], group);
                 let figures = alloc::format!("first {first}, final {last}, needed {needed}");
                 findings.push(Finding::new(code, marked, figures));
             };
-            if is_locked && *first >= needed && last < first {
+            if is_locked && first >= needed && last < first {
                 report(FindingCode::ViableLostVotes);
-                if *last == People::ZERO {
+                if last == People::ZERO {
                     report(FindingCode::ViableToZero);
                 }
             }
             // If the whole first column is missing, no group grew from zero.
-            if self.first > People::ZERO && *first == People::ZERO && *last >= needed {
+            if self.first > People::ZERO && first == People::ZERO && last >= needed {
                 report(FindingCode::ZeroToViable);
             }
-            if *last > People::ZERO && *last < needed {
+            if last > People::ZERO && last < needed {
                 report(FindingCode::NonviableRemainder);
             }
         }

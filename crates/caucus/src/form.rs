@@ -137,11 +137,8 @@ impl Form {
 
     /// The names of a sum's columns, for people.
     pub(crate) fn names(&self, sum: &Sum) -> String {
-        let names: Vec<&str> = sum
-            .columns()
-            .filter_map(|id| self.column(id))
-            .map(|column| column.name.as_str())
-            .collect();
+        let columns = sum.columns().filter_map(|id| self.column(id));
+        let names: Vec<&str> = columns.map(|column| column.name.as_str()).collect();
         names.join(" + ")
     }
 }
@@ -177,13 +174,8 @@ impl fmt::Display for Form {
         }
         writeln!(f, "result {}", self.result)?;
         for check in &self.checks {
-            let Check {
-                weight,
-                left,
-                relation,
-                right,
-            } = check;
-            writeln!(f, "{weight} {left} {relation} {right}")?;
+            let Check { left, right, .. } = check;
+            writeln!(f, "{} {left} {} {right}", check.weight, check.relation)?;
         }
         Ok(())
     }

@@ -4,10 +4,9 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use alloc::{format, vec};
 use core::fmt;
-use core::slice::from_ref;
 
 use crate::id::GroupId;
-use crate::phrases::{counted, listed, with_commas, with_full_stops};
+use crate::phrases::{counted, counted_as, listed, with_commas, with_full_stops};
 use crate::ranking::{Line, Measure, Ranking, Seat, take_prefix};
 use crate::sde::{Sde, percent};
 
@@ -45,14 +44,9 @@ impl Ranking {
         let write_ins = self.lines().iter().find(|it| it.group.is_write_ins());
         let write_ins = write_ins.map(|it| it.total.clone()).unwrap_or_default();
         if !self.being_checked().is_empty() {
-            let count = self.being_checked().len();
-            let subject = if count == 1 {
-                "precinct is"
-            } else {
-                "precincts are"
-            };
-            let number = with_commas(&count);
-            let text = format!("No leader yet: {number} {subject} being checked");
+            let number = with_commas(&self.being_checked().len());
+            let subject = counted_as(&number, "precinct is", "precincts are");
+            let text = format!("No leader yet: {subject} being checked");
             return vec![Sentence::new("being_checked", &[], number, text)];
         }
         if first.is_empty() {
@@ -101,9 +95,8 @@ impl Ranking {
     pub fn share_of_base(&self, line: &Line) -> Option<String> {
         let (rule, needed) = (self.method().needs()?, self.threshold()?);
         let votes = line.total.floor();
-        let is_tested = self
-            .in_favour()
-            .map_or_else(|| line.group.can_lead(), |it| it == line);
+        let answer = self.in_favour();
+        let is_tested = answer.map_or_else(|| line.group.can_lead(), |it| it == line);
         let share = if is_tested {
             rule.percent(votes, needed.base)
         } else {
@@ -115,14 +108,12 @@ impl Ranking {
     /// Who has the seats, and how close the last one is.
     fn seats_text(&self, seats: usize, seated: &[Line]) -> Vec<Sentence> {
         let all = self.candidates();
+        if all.len() == 1 {
+            return vec![self.lead_text()];
+        }
         if all.len() <= seats {
             let text = format!("{} are the only candidates", self.join_names(all, "and"));
-            let several = || Sentence::new("all_unopposed", all, String::new(), text);
-            return vec![if all.len() == 1 {
-                self.lead_text()
-            } else {
-                several()
-            }];
+            return vec![Sentence::new("all_unopposed", all, String::new(), text)];
         }
         let next = all.get(seats).map(|it| &it.total);
         let leaders = take_prefix(seated, |it| Some(&it.total) > next);
@@ -130,32 +121,20 @@ impl Ranking {
         let tied = take_prefix(remaining, |it| it.seat == Seat::Tied);
         let mut sentences = Vec::new();
         if !leaders.is_empty() {
-            let text = format!(
-                "Leading for {seats} seats: {}",
-                self.join_names(leaders, "and")
-            );
-            sentences.push(Sentence::new(
-                "leading_for_seats",
-                leaders,
-                seats.to_string(),
-                text,
-            ));
+            let (number, names) = (seats.to_string(), self.join_names(leaders, "and"));
+            let text = format!("Leading for {number} seats: {names}");
+            sentences.push(Sentence::new("leading_for_seats", leaders, number, text));
         }
         let pair = all.get(seats.saturating_sub(1)..=seats).unwrap_or_default();
         if !tied.is_empty() {
-            let vacant = seats.saturating_sub(leaders.len());
-            let open = counted(vacant, "seat");
+            let vacant = seats.saturating_sub(leaders.len()).to_string();
+            let open = counted(&vacant, "seat");
             let text = format!("{} are tied for {open}", self.join_names(tied, "and"));
-            sentences.push(Sentence::new(
-                "tied_for_seats",
-                tied,
-                vacant.to_string(),
-                text,
-            ));
+            sentences.push(Sentence::new("tied_for_seats", tied, vacant, text));
         } else if let ([last, next], true) = (pair, leaders.len() == seats) {
             let margin = with_commas(&last.total.floor().saturating_sub(next.total.floor()));
             let votes = if margin == "1" { "vote" } else { "votes" };
-            let [last, next] = [last, next].map(|it| self.join_names(from_ref(it), ""));
+            let [last, next] = [last, next].map(|it| self.join_names([it], ""));
             let text = format!("Last seat: {last} leads {next} by {margin} {votes}");
             sentences.push(Sentence::new("last_seat", pair, margin, text));
         }
@@ -175,14 +154,11 @@ impl Ranking {
         };
         let share = self.share_of_base(line)?;
         let [votes, base, needed] = [votes, needed.base, needed.votes].map(|it| with_commas(&it));
-        let (name, noun) = (self.join_names(from_ref(line), ""), &self.base_name);
+        let (name, noun) = (self.join_names([line], ""), &self.base_name);
         let text = format!(
             "{verdict} to {verb}: {name} has {votes} of {base} {noun} ({share}%); {rule} is {needed}"
         );
-        Some(Sentence {
-            further: vec![base, share, needed],
-            ..Sentence::new(kind, from_ref(line), votes, text)
-        })
+        Some(Sentence::new(kind, [line], votes, text).with_further(vec![base, share, needed]))
     }
 
     /// The headline as one text, with its full stops. It names the precincts that keep it from naming a leader.
@@ -260,6 +236,10 @@ impl Sentence {
             further: Vec::new(),
             text,
         }
+    }
+
+    pub(crate) fn with_further(self, further: Vec<String>) -> Self {
+        Self { further, ..self }
     }
 }
 

@@ -88,10 +88,8 @@ impl Ord for Token {
     fn cmp(&self, other: &Self) -> Ordering {
         let halves = |token: &Self| {
             let number = |half: Option<&_>| half.copied().map_or(0, u128::from_be_bytes);
-            (
-                number(token.bytes.first_chunk()),
-                number(token.bytes.last_chunk()),
-            )
+            let bytes = &token.bytes;
+            (number(bytes.first_chunk()), number(bytes.last_chunk()))
         };
         const { assert!(TOKEN_MAX == 2 * size_of::<u128>()) };
         halves(self).cmp(&halves(other))
@@ -223,28 +221,11 @@ impl SubmissionId {
 
     /// Reads exactly 32 lower-case hexadecimal digits.
     pub fn parse(text: &str) -> Result<Self, BadToken> {
-        let mut bytes = [0_u8; 16];
-        let (pairs, rest) = text.as_bytes().as_chunks::<2>();
-        if pairs.len() != bytes.len() || !rest.is_empty() {
-            return Err(BadToken::new(text));
-        }
-        for (byte, [high, low]) in bytes.iter_mut().zip(pairs) {
-            match (nibble(*high), nibble(*low)) {
-                (Some(high), Some(low)) => *byte = (high << 4) | low,
-                _ => return Err(BadToken::new(text)),
-            }
-        }
-        Ok(Self(bytes))
-    }
-}
-
-fn nibble(digit: u8) -> Option<u8> {
-    match digit {
-        b'0'..=b'9' => digit.checked_sub(b'0'),
-        b'a'..=b'f' => digit
-            .checked_sub(b'a')
-            .and_then(|value| value.checked_add(10)),
-        _ => None,
+        let is_hex = |byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
+        let is_valid = text.len() == 32 && text.bytes().all(is_hex);
+        let bits = u128::from_str_radix(text, 16).ok().filter(|_| is_valid);
+        let bits = bits.ok_or_else(|| BadToken::new(text))?;
+        Ok(Self(bits.to_be_bytes()))
     }
 }
 

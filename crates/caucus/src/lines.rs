@@ -19,10 +19,8 @@ pub struct LineError {
 
 impl LineError {
     pub(crate) fn new(line: u32, what: impl Into<String>) -> Self {
-        Self {
-            line,
-            what: what.into(),
-        }
+        let what = what.into();
+        Self { line, what }
     }
 }
 

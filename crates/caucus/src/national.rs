@@ -127,29 +127,18 @@ impl Division {
         let rule = from_award.or_else(|| rules.delegation().cloned())?;
         let is_award = rules.award().is_some();
         let votes = |rows: Option<&Vec<ResultRow>>| -> Votes {
-            let total = |id| {
-                rows?
-                    .iter()
-                    .find(|it| it.group.as_ref() == Some(id))
-                    .map(|it| it.sde.clone())
-            };
-            let groups = rules
-                .groups()
-                .iter()
-                .filter(|it| is_award || !it.id.is_abstention());
-            groups
-                .map(|it| (it.id.clone(), total(&it.id).unwrap_or_default()))
-                .collect()
+            let row = |id| rows?.iter().find(|it| it.group.as_ref() == Some(id));
+            let total = |id| row(id).map_or_else(Sde::zero, |row| row.sde.clone());
+            let ids = rules.groups().iter().map(|group| &group.id);
+            let ids = ids.filter(|id| is_award || !id.is_abstention());
+            ids.map(|id| (id.clone(), total(id))).collect()
         };
-        let districts = rule
-            .districts
-            .iter()
-            .filter(|(id, _)| is_award || !id.is_state());
+        let ids = rule.districts.iter().map(|(id, _)| id);
+        let ids = ids.filter(|id| is_award || !id.is_state());
+        let districts = ids.map(|id| (id.clone(), votes(results.districts.get(id))));
         Some(Self {
             statewide: votes(Some(&results.statewide)),
-            districts: districts
-                .map(|(id, _)| (id.clone(), votes(results.districts.get(id))))
-                .collect(),
+            districts: districts.collect(),
             rule,
         })
     }
@@ -158,19 +147,18 @@ impl Division {
     pub(crate) fn remove(&mut self, district: Option<&DistrictId>, votes: &Votes) {
         let district = district.and_then(|id| self.districts.get_mut(id));
         for (group, total) in district.into_iter().flatten().chain(&mut self.statewide) {
-            *total = votes
-                .get(group)
-                .map_or_else(|| total.clone(), |it| total.minus(it).unwrap_or_default());
+            if let Some(count) = votes.get(group) {
+                *total = total.minus(count).unwrap_or_default();
+            }
         }
     }
 
     pub(crate) fn delegates(&self) -> NationalDelegates {
         let winner = self.rule.winner(&self.statewide);
-        let divide = |votes: &Votes, seats: Delegates| match winner {
-            Some(group) => self
-                .rule
-                .allocate(&[(group.clone(), Sde::of_number(1))].into(), seats),
-            None => self.rule.allocate(votes, seats),
+        let only_winner = winner.map(|group| Votes::from([(group.clone(), Sde::of_number(1))]));
+        let divide = |votes: &Votes, seats: Delegates| {
+            let votes = only_winner.as_ref().unwrap_or(votes);
+            self.rule.allocate(votes, seats)
         };
         let districts = self.rule.districts.iter();
         let votes_in = |id| self.districts.get(id).unwrap_or(&self.statewide);
@@ -199,10 +187,7 @@ impl Delegation {
         let has_enough = |count: &Sde| {
             *count > Sde::zero() && self.threshold.is_none_or(|it| it.is_reached(count, &total))
         };
-        let mut qualified: Vec<_> = votes
-            .iter()
-            .filter(|(_, count)| has_enough(count))
-            .collect();
+        let mut qualified: Vec<_> = votes.iter().filter(|(_, it)| has_enough(it)).collect();
         qualified.sort_by(|one, other| other.1.cmp(one.1));
         qualified
     }
@@ -225,9 +210,8 @@ impl Delegation {
                 give_remaining(&mut shares, seats.checked_sub(awarded).unwrap_or_default())
             }
         };
-        let by = shares
-            .into_iter()
-            .filter(|(_, seats, _)| *seats > Delegates::ZERO);
+        shares.retain(|(_, seats, _)| *seats > Delegates::ZERO);
+        let by = shares.into_iter();
         let by = by.map(|(group, seats, _)| (group.clone(), seats)).collect();
         Allocation { seats, by, open }
     }
@@ -241,19 +225,16 @@ fn round_up(shares: &mut [(&GroupId, Delegates, Sde)], seats: Delegates) -> Open
         let mut undivided = vacant;
         let mut claimed = 0;
         for (_, whole, remainder) in peers.iter_mut() {
-            let owed = whole
-                .get()
-                .saturating_add((*remainder > Sde::zero()).into());
+            let has_remainder = *remainder > Sde::zero();
+            let owed = whole.get().saturating_add(has_remainder.into());
             claimed = owed.saturating_mul(count);
             *whole = Delegates::of_sum(owed.saturating_sub(claimed.saturating_sub(vacant)));
             undivided = undivided.saturating_sub(whole.get());
         }
         if claimed > vacant && undivided > 0 {
             let groups = peers.iter().map(|(group, ..)| (*group).clone()).collect();
-            open = OpenSeats::Tied {
-                groups,
-                seats: Delegates::of_sum(undivided),
-            };
+            let seats = Delegates::of_sum(undivided);
+            open = OpenSeats::Tied { groups, seats };
         }
         vacant = vacant.saturating_sub(claimed);
     }
@@ -263,31 +244,23 @@ fn round_up(shares: &mut [(&GroupId, Delegates, Sde)], seats: Delegates) -> Open
 impl Roster {
     /// The districts of the precincts that have the contest `part` of these rules.
     pub fn districts_of<'r>(&'r self, rules: &'r Rules, part: &Rules) -> BTreeSet<&'r DistrictId> {
-        let has_part = |unit: &&Unit| {
-            part.contest()
-                .is_none_or(|it| rules.of_unit(unit).part(it.id).is_some())
-        };
-        self.precincts()
-            .filter(has_part)
-            .filter_map(|unit| self.district_of(rules, unit))
-            .collect()
+        let contest = part.contest().map(|contest| contest.id);
+        let has_part = |it: &&Unit| contest.is_none_or(|id| rules.of_unit(it).part(id).is_some());
+        let units = self.precincts().filter(has_part);
+        units.filter_map(|it| self.district_of(rules, it)).collect()
     }
 
     /// Checks that a contest's delegates have the districts of its precincts, or none.
     pub fn check_delegation(&self, rules: &Rules, part: &Rules) -> Result<(), String> {
         let in_rules = part.delegation().into_iter().flat_map(|it| &it.districts);
-        let in_rules: BTreeSet<&DistrictId> = in_rules
-            .map(|(id, _)| id)
-            .filter(|id| !id.is_state())
-            .collect();
+        let mut in_rules: BTreeSet<&DistrictId> = in_rules.map(|(id, _)| id).collect();
+        in_rules.retain(|id| !id.is_state());
         if in_rules.is_empty() {
             return Ok(());
         }
         let in_roster = self.districts_of(rules, part);
-        let different: Vec<String> = in_roster
-            .symmetric_difference(&in_rules)
-            .map(ToString::to_string)
-            .collect();
+        let different = in_roster.symmetric_difference(&in_rules);
+        let different: Vec<String> = different.map(ToString::to_string).collect();
         if different.is_empty() {
             return Ok(());
         }
@@ -301,20 +274,15 @@ impl Roster {
 /// Gives the seats that whole shares leave over to the groups with the largest remainders, until equal remainders
 /// compete for too few seats. Fewer seats are left over than there are groups, because each remainder is less than one
 /// seat.
-fn give_remaining(shares: &mut [(&GroupId, Delegates, Sde)], vacant: Delegates) -> OpenSeats {
+fn give_remaining(shares: &mut [(&GroupId, Delegates, Sde)], mut vacant: Delegates) -> OpenSeats {
     let Some(one) = Delegates::new(1) else {
         return OpenSeats::None;
     };
-    let mut vacant = vacant;
     let mut ceiling: Option<Sde> = None;
     while vacant > Delegates::ZERO {
         let is_lower = |rest: &Sde| ceiling.as_ref().is_none_or(|ceiling| rest < ceiling);
-        let largest = shares
-            .iter()
-            .map(|(_, _, rest)| rest)
-            .filter(|rest| is_lower(rest))
-            .max();
-        let Some(largest) = largest.cloned() else {
+        let remainders = shares.iter().map(|(_, _, rest)| rest);
+        let Some(largest) = remainders.filter(|rest| is_lower(rest)).max().cloned() else {
             break;
         };
         let tied = shares.iter().filter(|(_, _, rest)| *rest == largest);

@@ -8,9 +8,10 @@ use alloc::{format, vec};
 use crate::count::Delegates;
 use crate::headline::Sentence;
 use crate::id::{DistrictId, GroupId};
-use crate::national::{Division, NationalDelegates, OpenSeats};
+use crate::national::{Division, NationalDelegates, OpenSeats, Votes};
 use crate::phrases::{counted_as, with_commas};
 use crate::ranking::{Line, Ranking};
+use crate::rules::Needs;
 use crate::sde::Sde;
 
 /// Why seats are open.
@@ -24,26 +25,17 @@ enum Cause<'d> {
 impl Ranking {
     /// Who has how many delegates, and which are open. Empty without delegates, and without a vote.
     pub fn words_of_delegates(&self, is_final: bool) -> Vec<Sentence> {
-        let Some(division) = self
-            .division
-            .as_ref()
-            .filter(|it| it.statewide.values().any(|count| *count > Sde::zero()))
-        else {
+        let Some(division) = self.division.as_ref().filter(|it| has_votes(&it.statewide)) else {
             return Vec::new();
         };
         let Some(delegates) = self.delegates() else {
             let number = with_commas(&self.delegates_being_checked);
-            let text = format!(
-                "No delegates yet: {} being checked",
-                counted_as(&number, "precinct is", "precincts are")
-            );
+            let subject = counted_as(&number, "precinct is", "precincts are");
+            let text = format!("No delegates yet: {subject} being checked");
             return vec![Sentence::new("national_being_checked", [], number, text)];
         };
-        let mut holders: Vec<&Line> = self
-            .lines()
-            .iter()
-            .filter(|it| delegates.of(&it.group) > Delegates::ZERO)
-            .collect();
+        let mut holders: Vec<&Line> = self.lines().iter().collect();
+        holders.retain(|it| delegates.of(&it.group) > Delegates::ZERO);
         holders.sort_by_key(|it| core::cmp::Reverse(delegates.of(&it.group)));
         let mut sentences =
             Vec::from_iter(self.holders_sentence(division, &delegates, &holders, is_final));
@@ -66,119 +58,71 @@ impl Ranking {
         is_final: bool,
     ) -> Option<Sentence> {
         let (leader, rule) = (*lines.first()?, &division.rule);
-        let (start, [shared_kind, sweep_kind]) = if is_final {
-            ("Delegates", ["national", "takes_all"])
+        let (start, shared_kind, sweep_kind) = if is_final {
+            ("Delegates", "national", "takes_all")
         } else {
-            (
-                "Delegates if these results stand",
-                ["national_so_far", "takes_all_so_far"],
-            )
+            let start = "Delegates if these results stand";
+            (start, "national_so_far", "takes_all_so_far")
         };
+        let total = rule.total().to_string();
         let (kind, further, text) = if rule.winner(&division.statewide).is_some() {
             let votes: Sde = division.statewide.values().cloned().sum();
-            let share = rule
-                .takes_all?
-                .percent(leader.total.floor(), votes.floor())?;
-            let text = format!(
-                "{} takes all {}, with {share}% of the votes",
-                self.join_names([leader], ""),
-                rule.total()
-            );
+            let (needed, name) = (rule.takes_all?, self.join_names([leader], ""));
+            let share = needed.percent(leader.total.floor(), votes.floor())?;
+            let text = format!("{name} takes all {total}, with {share}% of the votes");
             (sweep_kind, vec![share], text)
         } else {
-            let numbers: Vec<String> = lines
-                .iter()
-                .map(|it| delegates.of(&it.group).to_string())
-                .collect();
-            let entries = lines
-                .iter()
-                .zip(&numbers)
-                .map(|(line, number)| format!("{} {number}", self.join_names([*line], "")));
-            let text = entries.collect::<Vec<_>>().join(", ");
-            (shared_kind, numbers, text)
+            let seats = |line: &&Line| delegates.of(&line.group).to_string();
+            let entry = |line: &&Line| format!("{} {}", self.join_names([*line], ""), seats(line));
+            let text = lines.iter().map(entry).collect::<Vec<_>>().join(", ");
+            (shared_kind, lines.iter().map(seats).collect(), text)
         };
-        Some(Sentence {
-            further,
-            ..Sentence::new(
-                kind,
-                lines.iter().copied(),
-                rule.total().to_string(),
-                format!("{start}: {text}"),
-            )
-        })
+        let text = format!("{start}: {text}");
+        Some(Sentence::new(kind, lines.iter().copied(), total, text).with_further(further))
     }
 
     fn open_sentences(&self, division: &Division, delegates: &NationalDelegates) -> Vec<Sentence> {
-        let share = division
-            .rule
-            .threshold
-            .map(crate::Needs::in_words)
-            .unwrap_or_default();
-        let sentences = open_by_cause(division, delegates)
-            .into_iter()
-            .map(|(cause, seats)| {
-                let (kind, tied, district, text) = match cause {
-                    Cause::Tie(groups) => {
-                        let tied: Vec<&Line> = self
-                            .lines()
-                            .iter()
-                            .filter(|it| groups.contains(&it.group))
-                            .collect();
-                        let (names, suffix) = (
-                            self.join_names(tied.iter().copied(), "and"),
-                            if seats == 1 { "for it" } else { "for them" },
-                        );
-                        (
-                            "national_tied",
-                            tied,
-                            None,
-                            format!("{names} are tied {suffix}"),
-                        )
-                    }
-                    Cause::Threshold(id) => (
-                        "national_unqualified",
-                        Vec::new(),
-                        id,
-                        format!("nobody has {share}"),
-                    ),
-                    Cause::NoVotes(id) => (
-                        "national_no_votes",
-                        Vec::new(),
-                        id,
-                        "no votes are in the sums".into(),
-                    ),
-                };
-                let location = district
-                    .map(|id| format!(" in district {id}"))
-                    .unwrap_or_default();
-                let text = format!(
-                    "{} open{location}: {text}",
-                    counted_as(seats, "delegate is", "delegates are")
-                );
-                Sentence {
-                    further: district.iter().map(ToString::to_string).collect(),
-                    ..Sentence::new(kind, tied, seats.to_string(), text)
+        let share = division.rule.threshold.map(Needs::in_words);
+        let share = share.unwrap_or_default();
+        let mut sentences = Vec::new();
+        for (cause, seats) in open_by_cause(division, delegates) {
+            let mut tied: Vec<&Line> = Vec::new();
+            let (kind, district, text) = match cause {
+                Cause::Tie(groups) => {
+                    tied.extend(self.lines().iter().filter(|it| groups.contains(&it.group)));
+                    let names = self.join_names(tied.iter().copied(), "and");
+                    let suffix = if seats == 1 { "for it" } else { "for them" };
+                    ("national_tied", None, format!("{names} are tied {suffix}"))
                 }
-            });
-        sentences.collect()
+                Cause::Threshold(id) => ("national_unqualified", id, format!("nobody has {share}")),
+                Cause::NoVotes(id) => ("national_no_votes", id, "no votes are in the sums".into()),
+            };
+            let location = district.map_or_else(String::new, |id| format!(" in district {id}"));
+            let subject = counted_as(seats, "delegate is", "delegates are");
+            let text = format!("{subject} open{location}: {text}");
+            let further = district.iter().map(ToString::to_string).collect();
+            let sentence = Sentence::new(kind, tied, seats.to_string(), text);
+            sentences.push(sentence.with_further(further));
+        }
+        sentences
     }
+}
+
+fn has_votes(votes: &Votes) -> bool {
+    votes.values().any(|count| *count > Sde::zero())
 }
 
 fn open_by_cause<'d>(
     division: &'d Division,
     delegates: &'d NationalDelegates,
 ) -> BTreeMap<Cause<'d>, u64> {
-    let districts = delegates
-        .districts
-        .iter()
-        .map(|(id, it)| (division.districts.get_key_value(id), it));
+    let districts = delegates.districts.iter();
+    let districts = districts.map(|(id, it)| (division.districts.get_key_value(id), it));
     let parts = districts.chain([(None, &delegates.at_large), (None, &delegates.leaders)]);
     let mut open: BTreeMap<Cause<'_>, u64> = BTreeMap::new();
     for (district, allocation) in parts {
-        let (id, has_votes) = (
-            district.map(|(id, _)| id),
-            district.is_none_or(|(_, it)| it.values().any(|count| *count > Sde::zero())),
-        );
+        let id = district.map(|(id, _)| id);
+        let has_votes = district.is_none_or(|(_, votes)| has_votes(votes));
         let cause = match &allocation.open {
             OpenSeats::None => continue,
             OpenSeats::Tied { groups, .. } => Cause::Tie(groups),
@@ -194,13 +138,10 @@ fn open_by_cause<'d>(
 impl Sentence {
     /// Says that open precincts can change the delegates, and perhaps who leads.
     pub fn delegates_can_change(includes_lead: bool) -> Self {
-        if includes_lead {
-            Self::plain(
-                "lead_and_national_can_change",
-                "The lead and the delegates can still change",
-            )
-        } else {
-            Self::plain("national_can_change", "The delegates can still change")
+        if !includes_lead {
+            return Self::plain("national_can_change", "The delegates can still change");
         }
+        let text = "The lead and the delegates can still change";
+        Self::plain("lead_and_national_can_change", text)
     }
 }

@@ -97,6 +97,16 @@ pub enum Decision {
     NotDecidableYet,
 }
 
+impl Decision {
+    const fn decided_if(is_decided: bool) -> Self {
+        if is_decided {
+            Self::Decided
+        } else {
+            Self::NotDecidableYet
+        }
+    }
+}
+
 /// How much is open, by reason, in state delegate equivalents.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct OpenSizes {
@@ -157,10 +167,7 @@ pub struct Outlook {
 impl Outlook {
     /// The groups that share the largest total; empty if one group leads.
     pub fn tied(&self) -> Vec<&GroupId> {
-        let tied_rivals = self
-            .rivals
-            .iter()
-            .filter(|rival| rival.margin == Sde::zero());
+        let tied_rivals = self.rivals.iter().filter(|it| it.margin == Sde::zero());
         let mut tied: Vec<&GroupId> = tied_rivals.map(|rival| &rival.group).collect();
         if !tied.is_empty() {
             tied.insert(0, &self.leader);
@@ -198,11 +205,8 @@ pub fn prospects<'a>(
     let districts = input.districts();
     let mut areas = alloc::vec![OutlookArea::Statewide];
     areas.extend(districts.into_iter().cloned().map(OutlookArea::District));
-    Ok(areas
-        .into_iter()
-        .filter_map(|area| input.outlook(area))
-        .map(|outlook| input.prospect(outlook))
-        .collect())
+    let outlooks = areas.into_iter().filter_map(|area| input.outlook(area));
+    Ok(outlooks.map(|outlook| input.prospect(outlook)).collect())
 }
 
 impl OpenSizes {
@@ -259,20 +263,15 @@ impl<'a> OutlookInput<'a> {
         for state in units {
             match &state.unit.kind {
                 Kind::Precinct { county, .. } => {
-                    if let (Some((_, _, open)), Some(unit)) =
-                        (counties.get_mut(county), OpenUnit::new(rules, state))
-                    {
-                        open.push(unit);
+                    if let Some((_, _, open)) = counties.get_mut(county) {
+                        open.extend(OpenUnit::new(rules, state));
                     }
                 }
                 Kind::Satellite { pool: id } => {
                     let Some(pool) = pools.iter_mut().find(|pool| pool.pool.id == *id) else {
                         continue;
                     };
-                    pool.max = pool
-                        .max
-                        .clone()
-                        .max(max_pool_worth(rules, pool.pool, state));
+                    pool.max = max_pool_worth(rules, pool.pool, state).max(pool.max.clone());
                     pool.units.extend(OpenUnit::new(rules, state));
                 }
             }
@@ -308,11 +307,7 @@ impl<'a> OutlookInput<'a> {
         let rivals = trailing.iter().map(|line| {
             let margin = top.total.minus(&line.total).unwrap_or_default();
             let open = self.open_sizes(&area, leader, line.place);
-            let decision = if unbounded == 0 && margin > open.total() {
-                Decision::Decided
-            } else {
-                Decision::NotDecidableYet
-            };
+            let decision = Decision::decided_if(unbounded == 0 && margin > open.total());
             let group = line.group.clone();
             let rival = Rival {
                 group,
@@ -329,14 +324,10 @@ impl<'a> OutlookInput<'a> {
             by_distance.then(index.cmp(next))
         });
         let questions = nearest.map(|(index, _)| self.questions(&area, leader, *index));
-        let open = |(_, rival): &(usize, Rival)| rival.decision == Decision::NotDecidableYet;
+        let is_decided = |(_, rival): &(usize, Rival)| rival.decision == Decision::Decided;
         Some(Outlook {
             leader: top.group.clone(),
-            decision: if rivals.iter().any(open) {
-                Decision::NotDecidableYet
-            } else {
-                Decision::Decided
-            },
+            decision: Decision::decided_if(rivals.iter().all(is_decided)),
             rivals: rivals.into_iter().map(|(_, rival)| rival).collect(),
             questions: questions.unwrap_or_default(),
             unbounded,

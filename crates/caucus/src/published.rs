@@ -105,10 +105,8 @@ pub fn published_precinct(county: &County, row: &PublishedRow) -> Result<Reporte
     if cells.is_empty() {
         return Ok(Reported::new(delegates));
     }
-    let figures = alloc::format!(
-        "{}; one delegate is worth {state}/{convention}",
-        figures.join(", ")
-    );
+    let figures = figures.join(", ");
+    let figures = alloc::format!("{figures}; one delegate is worth {state}/{convention}");
     Err(Finding::new(FindingCode::SdeNotMultiple, cells, figures))
 }
 
@@ -169,10 +167,8 @@ fn infer_delegates(
     row: &PublishedRow,
 ) -> Option<Reported> {
     let to_elect = rules.satellite_delegates(attendees).get();
-    let worth = DelegateWorth::new(
-        [pool.worth.get(), attendees.get()],
-        [pool_size.get(), to_elect],
-    );
+    let numer = [pool.worth.get(), attendees.get()];
+    let worth = DelegateWorth::new(numer, [pool_size.get(), to_elect]);
     let mut delegates = BTreeMap::new();
     for (group, figure) in row {
         let count = if figure.sde == RoundedSde::default() {
@@ -300,11 +296,8 @@ impl RowSum {
     /// Whether rounding can explain the difference: half a ten-thousandth for every cell, and for the
     /// row itself.
     fn matches_rounded(&self, published: RoundedSde) -> bool {
-        let deviation = self
-            .figure
-            .sde
-            .ten_thousandths
-            .abs_diff(published.ten_thousandths);
+        let sum = self.figure.sde.ten_thousandths;
+        let deviation = sum.abs_diff(published.ten_thousandths);
         deviation.saturating_mul(2) <= self.rounded_cells.saturating_add(1)
     }
 }
@@ -319,11 +312,8 @@ pub fn changed_after_publication(earlier: &PublishedRow, later: &PublishedRow) -
             [earlier, later].map(|row| row.get(group).copied().unwrap_or_default());
         (group, before, after, before.sde != after.sde)
     });
-    diff_finding(
-        FindingCode::ChangedAfterPublication,
-        rows,
-        |before, after| alloc::format!("{before}, now {after}"),
-    )
+    let code = FindingCode::ChangedAfterPublication;
+    diff_finding(code, rows, |old, new| alloc::format!("{old}, now {new}"))
 }
 
 /// A finding that names every cell in which two rows differ. The last value of each row states whether the equivalents
@@ -335,25 +325,19 @@ fn diff_finding<'a>(
 ) -> Option<Finding> {
     let (mut cells, mut figures) = (Vec::new(), Vec::new());
     for (group, one, other, sde_differs) in rows {
-        let columns: [(ColumnId, bool, &dyn fmt::Display, &dyn fmt::Display); 3] = [
-            (
-                ColumnId::FIRST,
-                one.first != other.first,
-                &one.first,
-                &other.first,
-            ),
-            (
-                ColumnId::FINAL,
-                one.last != other.last,
-                &one.last,
-                &other.last,
-            ),
-            (ColumnId::SDE, sde_differs, &one.sde, &other.sde),
-        ];
-        for (column, _, one, other) in columns.into_iter().filter(|(_, differs, ..)| *differs) {
+        let mut add = |column, description: String| {
             let cell = Cell::of(column, group);
-            figures.push(alloc::format!("{cell}: {}", describe(one, other)));
+            figures.push(alloc::format!("{cell}: {description}"));
             cells.push(cell);
+        };
+        if one.first != other.first {
+            add(ColumnId::FIRST, describe(&one.first, &other.first));
+        }
+        if one.last != other.last {
+            add(ColumnId::FINAL, describe(&one.last, &other.last));
+        }
+        if sde_differs {
+            add(ColumnId::SDE, describe(&one.sde, &other.sde));
         }
     }
     (!cells.is_empty()).then(|| Finding::new(code, cells, figures.join("; ")))

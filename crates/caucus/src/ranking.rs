@@ -164,11 +164,8 @@ impl Ranking {
 
     /// The national delegates of a count. `None` without any, and while sheets that cannot be right decide them.
     pub fn delegates(&self) -> Option<NationalDelegates> {
-        let division = self
-            .division
-            .as_ref()
-            .filter(|_| self.delegates_being_checked == 0);
-        division.map(Division::delegates)
+        let division = self.division.as_ref()?;
+        (self.delegates_being_checked == 0).then(|| division.delegates())
     }
 
     /// As [`Self::of`], for a county or a district. Seats and thresholds are not decided there, so it has none.
@@ -233,10 +230,8 @@ impl Ranking {
         self,
         sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, u64)>,
     ) -> Self {
-        let sheets = sheets.into_iter();
-        self.doubt_if_decisive(
-            sheets.map(|(unit, sdes, gross)| (unit, sdes, BaseTerms { gross, deducted: 0 })),
-        )
+        let with_base = |(unit, sdes, gross)| (unit, sdes, BaseTerms { gross, deducted: 0 });
+        self.doubt_if_decisive(sheets.into_iter().map(with_base))
     }
 
     /// Takes sheets that are in the totals and cannot be right, each with its [worth](crate::unit_sdes). If the outcome
@@ -248,9 +243,8 @@ impl Ranking {
         sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, &'s Worksheet)>,
     ) -> Self {
         let sheets = sheets.into_iter();
-        self.doubt_if_decisive(
-            sheets.map(|(unit, sdes, sheet)| (unit, sdes, part.base_terms_of(sheet))),
-        )
+        let sheets = sheets.map(|(unit, sdes, sheet)| (unit, sdes, part.base_terms_of(sheet)));
+        self.doubt_if_decisive(sheets)
     }
 
     fn doubt_if_decisive<'s>(
@@ -269,10 +263,8 @@ impl Ranking {
         }
         trimmed.assign_seats();
         let seats = |it: &Self| {
-            it.seated()
-                .iter()
-                .map(|line| (line.place, line.seat))
-                .collect::<Vec<_>>()
+            let lines = it.seated().into_iter();
+            lines.map(|it| (it.place, it.seat)).collect::<Vec<_>>()
         };
         let is_contested = self.candidates().len() > usize::from(self.method.seats())
             || self.threshold().is_some();
@@ -336,9 +328,8 @@ impl Ranking {
 
     /// The answer that the threshold of a question tests.
     pub fn in_favour(&self) -> Option<&Line> {
-        self.lines
-            .iter()
-            .find(|it| Some(it.place) == self.in_favour)
+        let place = self.in_favour?;
+        self.lines.iter().find(|it| it.place == place)
     }
 
     /// The precincts whose impossible sheets decide a seat, see [`Self::doubting_sheets`].

@@ -58,27 +58,16 @@ fn fully_decided(awards: BTreeMap<GroupId, Delegates>) -> Recomputed {
 }
 
 fn as_reported(reported: &Reported) -> Recomputed {
-    let awarded = reported
-        .iter()
-        .filter(|(_, count)| *count > Delegates::ZERO);
-    fully_decided(
-        awarded
-            .map(|(group, count)| (group.clone(), count))
-            .collect(),
-    )
+    let awarded = reported.iter().filter(|(_, it)| *it > Delegates::ZERO);
+    let awarded = awarded.map(|(group, count)| (group.clone(), count));
+    fully_decided(awarded.collect())
 }
 
 /// The delegates that groups keep whatever the result of the open game of chance, and the number of delegates that it
 /// decides. Of `groups` tied to give one up or to realign, all but `prizes` keep theirs.
 fn certain_part(tie: TieToBreak) -> Recomputed {
-    let TieToBreak {
-        kind,
-        groups,
-        prizes,
-        so_far: mut awards,
-        ..
-    } = tie;
-    let undecided = match kind {
+    let (groups, prizes, mut awards) = (tie.groups, tie.prizes, tie.so_far);
+    let undecided = match tie.kind {
         TieKind::Award => prizes,
         TieKind::Reduce | TieKind::Merge => {
             for group in &groups {

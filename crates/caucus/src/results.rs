@@ -111,10 +111,8 @@ impl Results {
                 add(merged.counties.entry(id).or_default(), rows);
             }
         }
-        let areas = merged
-            .districts
-            .values_mut()
-            .chain(merged.counties.values_mut());
+        let districts = merged.districts.values_mut();
+        let areas = districts.chain(merged.counties.values_mut());
         for rows in areas.chain([&mut merged.statewide]) {
             rows.sort_by(|one, other| one.group.cmp(&other.group));
         }
@@ -132,16 +130,13 @@ impl Totals {
         rules: &Rules,
         scale: &Scale,
     ) -> Result<Results, TotalsError> {
-        let pools: BTreeMap<PoolId, Vec<ResultRow>> = self
-            .pools
-            .iter()
-            .map(|(id, total)| (id.clone(), total.rows(rules.pool(id), rules)))
-            .collect();
-        let mut districts: BTreeMap<DistrictId, Vec<ResultRow>> = self
-            .districts
-            .iter()
-            .map(|(id, total)| (id.clone(), total.rows(rules, scale)))
-            .collect();
+        let (mut pools, mut districts) = (BTreeMap::new(), BTreeMap::new());
+        for (id, total) in &self.pools {
+            pools.insert(id.clone(), total.rows(rules.pool(id), rules));
+        }
+        for (id, total) in &self.districts {
+            districts.insert(id.clone(), total.rows(rules, scale));
+        }
         let mut statewide = self.precincts.rows(rules, scale);
         for (id, rows) in &pools {
             add_rows(&mut statewide, rows)?;
@@ -151,10 +146,7 @@ impl Totals {
                 add_rows(sums, rows)?;
             }
         }
-        let by_id: BTreeMap<&CountyId, &County> = counties
-            .into_iter()
-            .map(|county| (&county.id, county))
-            .collect();
+        let by_id: BTreeMap<_, _> = counties.into_iter().map(|it| (&it.id, it)).collect();
         let counties = self.counties.iter().map(|(id, total)| {
             let rows = total.rows(by_id.get(id).copied(), rules);
             (id.clone(), rows)

@@ -10,8 +10,8 @@
 //! Lines ascend strictly by their bytes. A unit has at most one key for each slot and any number of vouchers. Keys stay
 //! text here, because this crate does not verify signatures.
 
-use alloc::collections::BTreeMap;
-use alloc::collections::BTreeSet;
+use alloc::collections::btree_map::Entry;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
 use core::fmt;
 
@@ -89,11 +89,11 @@ impl Roll {
         let RollEntry { unit, kind } = entry;
         let is_new = match kind {
             RollKind::Key { slot, vkey } => match self.keys.entry((unit, slot)) {
-                alloc::collections::btree_map::Entry::Vacant(vacant) => {
+                Entry::Vacant(vacant) => {
                     vacant.insert(vkey);
                     true
                 }
-                alloc::collections::btree_map::Entry::Occupied(_) => false,
+                Entry::Occupied(_) => false,
             },
             RollKind::Voucher { hash } => self.vouchers.insert((unit, hash)),
         };
@@ -168,13 +168,10 @@ fn word(text: &str, max_len: usize) -> Option<String> {
 /// The canonical text: [`Roll::parse`] of it gives the same roll.
 impl fmt::Display for Roll {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let keys = self
-            .keys()
-            .map(|(unit, slot, vkey)| alloc::format!("{unit} {slot} {vkey}"));
-        let vouchers = self
-            .vouchers()
-            .map(|(unit, hash)| alloc::format!("{unit} v {hash}"));
-        let lines: BTreeSet<String> = keys.chain(vouchers).collect();
+        let key_line = |(unit, slot, vkey)| alloc::format!("{unit} {slot} {vkey}");
+        let voucher_line = |(unit, hash)| alloc::format!("{unit} v {hash}");
+        let mut lines: BTreeSet<String> = self.keys().map(key_line).collect();
+        lines.extend(self.vouchers().map(voucher_line));
         for line in lines {
             writeln!(f, "{line}")?;
         }

@@ -139,13 +139,11 @@ impl Roster {
                 if !roster.units.is_empty() {
                     return Err(lines.error("county lines must come before unit lines"));
                 }
-                roster
-                    .add_county(County::parse_line(line).map_err(at_line)?)
-                    .map_err(at_line)?;
+                let county = County::parse_line(line).map_err(at_line)?;
+                roster.add_county(county).map_err(at_line)?;
             } else {
-                roster
-                    .add_unit(Unit::parse_line(line).map_err(at_line)?)
-                    .map_err(at_line)?;
+                let unit = Unit::parse_line(line).map_err(at_line)?;
+                roster.add_unit(unit).map_err(at_line)?;
             }
             lines.advance();
         }
@@ -160,14 +158,8 @@ impl Roster {
         counties: impl IntoIterator<Item = County>,
         units: impl IntoIterator<Item = Unit>,
     ) -> Result<Self, String> {
-        let counties: BTreeMap<_, _> = counties
-            .into_iter()
-            .map(|county| (county.id.clone(), county))
-            .collect();
-        let units: BTreeMap<_, _> = units
-            .into_iter()
-            .map(|unit| (unit.id.clone(), unit))
-            .collect();
+        let counties = counties.into_iter().map(|it| (it.id.clone(), it)).collect();
+        let units = units.into_iter().map(|it| (it.id.clone(), it)).collect();
         let roster = Self { counties, units };
         for unit in roster.units() {
             roster.check_county(unit)?;
@@ -244,11 +236,8 @@ impl Roster {
 
     /// Whether a unit is in a [test county](Self::is_test_county).
     pub fn is_test_line(&self, unit: &Unit) -> bool {
-        let Kind::Precinct { county, .. } = &unit.kind else {
-            return false;
-        };
-        self.county(county)
-            .is_some_and(|it| self.is_test_county(it))
+        let county = unit.county().and_then(|id| self.county(id));
+        county.is_some_and(|it| self.is_test_county(it))
     }
 
     /// Whether a county [is there for tests](County::is_for_tests).
@@ -360,10 +349,8 @@ impl County {
     /// The county's line, without its LF.
     pub fn to_line(&self) -> String {
         let district = self.district.as_ref().map_or("-", DistrictId::as_str);
-        let Self {
-            id, worth, name, ..
-        } = self;
-        match worth {
+        let Self { id, name, .. } = self;
+        match self.worth {
             CountyWorth::Delegates { convention, state } => {
                 alloc::format!("county {id} {convention} {state} {district} {name}")
             }
@@ -404,26 +391,19 @@ impl Unit {
             let mut words = rest.splitn(3, ' ');
             let mut area = words.next().unwrap_or_default().splitn(2, '/');
             let county = field(area.next(), "a county's id", CountyId::parse)?;
-            let sheet = area
-                .next()
-                .map(|id| field(Some(id), "a sheet's id", SheetId::parse));
-            let sheet = sheet.transpose()?;
-            let size = field(
-                words.next(),
-                "a number of delegates or voters, or `-`",
-                |text| match text {
-                    "-" => Some(None),
-                    number => parse_number(number).map(Some),
-                },
-            )?;
-            (
-                Kind::Precinct {
-                    county,
-                    size,
-                    sheet,
-                },
-                words.next(),
-            )
+            let parse_sheet = |id| field(Some(id), "a sheet's id", SheetId::parse);
+            let sheet = area.next().map(parse_sheet).transpose()?;
+            let what = "a number of delegates or voters, or `-`";
+            let size = field(words.next(), what, |text| match text {
+                "-" => Some(None),
+                number => parse_number(number).map(Some),
+            })?;
+            let kind = Kind::Precinct {
+                county,
+                size,
+                sheet,
+            };
+            (kind, words.next())
         } else {
             let mut words = rest.splitn(2, ' ');
             let pool = field(words.next(), "a pool's id", PoolId::parse)?;
@@ -489,14 +469,9 @@ impl Unit {
     pub fn to_line(&self) -> String {
         let Self { id, kind, name } = self;
         match kind {
-            Kind::Precinct {
-                county,
-                size,
-                sheet,
-            } => {
-                let sheet = sheet
-                    .as_ref()
-                    .map_or_else(String::new, |id| alloc::format!("/{id}"));
+            Kind::Precinct { county, size, .. } => {
+                let sheet = self.sheet().map(|id| alloc::format!("/{id}"));
+                let sheet = sheet.unwrap_or_default();
                 let size = size.map_or_else(|| "-".to_string(), |size| size.to_string());
                 alloc::format!("unit {id} precinct {county}{sheet} {size} {name}")
             }

@@ -161,12 +161,9 @@ impl Rules {
 
     /// The same rules with another time for the first results.
     #[must_use]
-    pub fn with_first_results(self, time: LocalTime) -> Self {
-        Self {
-            first_results: Some(time),
-            ..self
-        }
-        .with_shared_heading()
+    pub fn with_first_results(mut self, time: LocalTime) -> Self {
+        self.first_results = Some(time);
+        self.with_shared_heading()
     }
 
     /// When the embargo is expected to end, if the election has one. Only publishers end it, never the clock.
@@ -175,23 +172,17 @@ impl Rules {
     }
 
     /// The same rules with an embargo. `None` if they have no time for the first results.
-    pub fn with_embargo(self) -> Option<Self> {
+    pub fn with_embargo(mut self) -> Option<Self> {
         self.first_results.as_ref()?;
-        let rules = Self {
-            has_embargo: true,
-            ..self
-        };
-        Some(rules.with_shared_heading())
+        self.has_embargo = true;
+        Some(self.with_shared_heading())
     }
 
     /// The same rules without an embargo.
     #[must_use]
-    pub fn without_embargo(self) -> Self {
-        Self {
-            has_embargo: false,
-            ..self
-        }
-        .with_shared_heading()
+    pub fn without_embargo(mut self) -> Self {
+        self.has_embargo = false;
+        self.with_shared_heading()
     }
 
     /// Whether the ledger applies the stricter rules that keep one key from changing a result or lifting a hold.
@@ -201,32 +192,23 @@ impl Rules {
 
     /// The same rules with safeguards. Releases up to 2055c55a cannot read them.
     #[must_use]
-    pub fn with_safeguards(self) -> Self {
-        Self {
-            has_safeguards: true,
-            ..self
-        }
-        .with_shared_heading()
+    pub fn with_safeguards(mut self) -> Self {
+        self.has_safeguards = true;
+        self.with_shared_heading()
     }
 
     /// The same rules without safeguards.
     #[must_use]
-    pub fn without_safeguards(self) -> Self {
-        Self {
-            has_safeguards: false,
-            ..self
-        }
-        .with_shared_heading()
+    pub fn without_safeguards(mut self) -> Self {
+        self.has_safeguards = false;
+        self.with_shared_heading()
     }
 
     /// The same rules with another number of headquarters.
     #[must_use]
-    pub fn with_telephone(self, telephone: Telephone) -> Self {
-        Self {
-            telephone: Some(telephone),
-            ..self
-        }
-        .with_shared_heading()
+    pub fn with_telephone(mut self, telephone: Telephone) -> Self {
+        self.telephone = Some(telephone);
+        self.with_shared_heading()
     }
 
     /// How this count is won. With contests, ask each part.
@@ -330,9 +312,7 @@ impl Rules {
 
     /// How the threshold is rounded.
     pub fn rounding(&self) -> Rounding {
-        self.award
-            .as_ref()
-            .map_or(Rounding::Up, |award| award.rounding)
+        self.award().map_or(Rounding::Up, |award| award.rounding)
     }
 
     /// How x.5 delegates are rounded.
@@ -378,16 +358,10 @@ impl fmt::Display for Rules {
         }
         if let Some(award) = &self.award {
             if self.form.is_written() {
-                let Reads {
-                    attendees,
-                    first,
-                    last,
-                } = &award.reads;
                 writeln!(f, "award {}", award.variant)?;
-                writeln!(
-                    f,
-                    "uses attendees {attendees}\nuses first {first}\nuses final {last}"
-                )?;
+                writeln!(f, "uses attendees {}", award.reads.attendees)?;
+                writeln!(f, "uses first {}", award.reads.first)?;
+                writeln!(f, "uses final {}", award.reads.last)?;
             }
             write!(f, "{award}")?;
         }

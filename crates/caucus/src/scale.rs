@@ -88,9 +88,7 @@ impl Ratio {
     pub fn times(&self, delegates: Delegates) -> Scaled {
         let count = Natural::Small(delegates.get().into());
         // There is no upper limit, so the product always exists.
-        let worth = self
-            .0
-            .checked_op(&count, u128::checked_mul, BigUint::checked_mul);
+        let worth = count.checked_op(&self.0, u128::checked_mul, BigUint::checked_mul);
         Scaled(worth.unwrap_or_default())
     }
 }
@@ -135,10 +133,8 @@ impl Scaled {
             Natural::Large(number) => {
                 let digits = || number.iter_u64_digits().rev();
                 let bytes: Vec<_> = digits().map(u64::to_be_bytes).collect();
-                take_from(
-                    bytes.as_flattened(),
-                    digits().next().map_or(0, u64::leading_zeros),
-                )
+                let zero_bits = digits().next().map_or(0, u64::leading_zeros);
+                take_from(bytes.as_flattened(), zero_bits)
             }
         }
     }
@@ -207,8 +203,7 @@ fn reduced_ratio(county: &County) -> (u64, u64) {
     }
 }
 
-fn gcd(one: u64, other: u64) -> u64 {
-    let (mut one, mut other) = (one, other);
+fn gcd(mut one: u64, mut other: u64) -> u64 {
     while let Some(rest) = one.checked_rem(other) {
         (one, other) = (other, rest);
     }

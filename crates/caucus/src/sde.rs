@@ -59,10 +59,8 @@ impl Sde {
         site_delegates: Delegates,
     ) -> Self {
         let weight = BigRational::from_integer(BigInt::from(weight));
-        let scale = Self::fraction(
-            [worth.get(), 1],
-            [pool_attendees.get(), site_delegates.get()],
-        );
+        let denom = [pool_attendees.get(), site_delegates.get()];
+        let scale = Self::fraction([worth.get(), 1], denom);
         Self(product(&scale.0, &weight))
     }
 

@@ -5,7 +5,8 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
+use core::cmp::Ordering;
+use core::fmt::{self, Formatter};
 
 use crate::count::{Delegates, People};
 use crate::id::GroupId;
@@ -126,7 +127,7 @@ impl MixedFraction {
 }
 
 impl fmt::Display for MixedFraction {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "{}/{}", self.numer, self.denom)?;
         match (self.whole(), self.remainder()) {
             (whole, 0) => write!(f, ", which is {whole}"),
@@ -137,7 +138,7 @@ impl fmt::Display for MixedFraction {
 }
 
 impl fmt::Display for Step {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Self::Needed {
                 threshold,
@@ -149,11 +150,8 @@ impl fmt::Display for Step {
                 "{viable} groups are viable and there are {elect} delegates: the smallest must realign, and the others get one each"
             ),
             Self::Merged { group, size } => {
-                write!(
-                    f,
-                    "{group} with {} is the smallest and must realign",
-                    persons(*size)
-                )
+                let people = persons(*size);
+                write!(f, "{group} with {people} is the smallest and must realign")
             }
             Self::Rounded {
                 group,
@@ -187,27 +185,16 @@ impl fmt::Display for Step {
     }
 }
 
-fn write_sums(f: &mut fmt::Formatter<'_>, given: Delegates, elect: Delegates) -> fmt::Result {
+fn write_sums(f: &mut Formatter<'_>, given: Delegates, elect: Delegates) -> fmt::Result {
+    let gap = given.get().abs_diff(elect.get());
+    let comparison = if given < elect { "few" } else { "many" };
     write!(
         f,
-        "together that is {given}, and there are {elect} to give: "
-    )?;
-    match given.checked_sub(elect) {
-        Some(excess) => write!(f, "{excess} too many"),
-        None => write!(
-            f,
-            "{} too few",
-            elect.checked_sub(given).unwrap_or_default()
-        ),
-    }
+        "together that is {given}, and there are {elect} to give: {gap} too {comparison}"
+    )
 }
 
-fn write_reduced(
-    f: &mut fmt::Formatter<'_>,
-    group: &GroupId,
-    over: Part,
-    to: Delegates,
-) -> fmt::Result {
+fn write_reduced(f: &mut Formatter<'_>, group: &GroupId, over: Part, to: Delegates) -> fmt::Result {
     let comparison = if over.above < 0 { "less" } else { "more" };
     let share = VsShare(over);
     write!(
@@ -216,12 +203,7 @@ fn write_reduced(
     )
 }
 
-fn write_raised(
-    f: &mut fmt::Formatter<'_>,
-    group: &GroupId,
-    under: Part,
-    to: Delegates,
-) -> fmt::Result {
+fn write_raised(f: &mut Formatter<'_>, group: &GroupId, under: Part, to: Delegates) -> fmt::Result {
     let share = VsShare(Part {
         above: under.above.saturating_neg(),
         below: under.below,
@@ -238,7 +220,7 @@ fn write_raised(
 }
 
 fn write_tied(
-    f: &mut fmt::Formatter<'_>,
+    f: &mut Formatter<'_>,
     kind: TieKind,
     groups: &[GroupId],
     prizes: u64,
@@ -256,7 +238,7 @@ fn write_tied(
 }
 
 fn write_needed(
-    f: &mut fmt::Formatter<'_>,
+    f: &mut Formatter<'_>,
     threshold: Threshold,
     rounding: Rounding,
     attendees: People,
@@ -268,11 +250,8 @@ fn write_needed(
         numer: u128::from(attendees.get()).saturating_mul(u128::from(share.numerator())),
         denom: u128::from(share.denominator()),
     };
-    write!(
-        f,
-        "a group needs {share} of {}: {exact}",
-        persons(attendees)
-    )?;
+    let room = persons(attendees);
+    write!(f, "a group needs {share} of {room}: {exact}")?;
     let fits = exact.whole() == u128::from(people.get());
     match rounding {
         Rounding::Up if exact.remainder() > 0 => write!(f, ", rounded up to {people}"),
@@ -284,7 +263,7 @@ fn write_needed(
 
 /// Explains how a group's share was rounded.
 fn write_rounded(
-    f: &mut fmt::Formatter<'_>,
+    f: &mut Formatter<'_>,
     group: &GroupId,
     [size, elect, denom]: [u64; 3],
     half: Half,
@@ -294,11 +273,8 @@ fn write_rounded(
         numer: u128::from(size).saturating_mul(u128::from(elect)),
         denom: u128::from(denom),
     };
-    write!(
-        f,
-        "{group} has {}: {size} x {elect} / {denom} = {share}",
-        persons(People::of_sum(size))
-    )?;
+    write!(f, "{group} has {}: ", persons(People::of_sum(size)))?;
+    write!(f, "{size} x {elect} / {denom} = {share}")?;
     if share.remainder() == 0 && share.whole() == u128::from(to.get()) {
         return Ok(());
     }
@@ -307,10 +283,10 @@ fn write_rounded(
     }
     let vs_half = share.remainder().saturating_mul(2).cmp(&share.denom);
     let (why, is_up) = match (vs_half, half) {
-        (core::cmp::Ordering::Greater, _) => ("more than a half is rounded up", true),
-        (core::cmp::Ordering::Less, _) => ("less than a half is rounded down", false),
-        (core::cmp::Ordering::Equal, Half::Up) => ("exactly a half is rounded up", true),
-        (core::cmp::Ordering::Equal, Half::Down) => ("exactly a half is rounded down", false),
+        (Ordering::Greater, _) => ("more than a half is rounded up", true),
+        (Ordering::Less, _) => ("less than a half is rounded down", false),
+        (Ordering::Equal, Half::Up) => ("exactly a half is rounded up", true),
+        (Ordering::Equal, Half::Down) => ("exactly a half is rounded down", false),
     };
     if share.whole() == 0 && !is_up {
         write!(f, "; {why}, but a viable group gets at least {to}")
@@ -323,13 +299,13 @@ fn write_rounded(
 struct VsShare(Part);
 
 impl fmt::Display for VsShare {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let Part { above, below } = self.0;
         let part = above.unsigned_abs();
         match above.cmp(&0) {
-            core::cmp::Ordering::Equal => f.write_str("exactly its share"),
-            core::cmp::Ordering::Greater => write!(f, "{part}/{below} more than its share"),
-            core::cmp::Ordering::Less => write!(f, "{part}/{below} less than its share"),
+            Ordering::Equal => f.write_str("exactly its share"),
+            Ordering::Greater => write!(f, "{part}/{below} more than its share"),
+            Ordering::Less => write!(f, "{part}/{below} less than its share"),
         }
     }
 }

@@ -126,12 +126,8 @@ impl PrecinctsTotal {
             self.groups
                 .resize_with(county.groups.len(), Default::default);
         }
-        let results = results_of(rules, &county.groups);
-        for ((total, worth), (county_row, result)) in self
-            .groups
-            .iter_mut()
-            .zip(county.groups.iter().zip(results))
-        {
+        let county_rows = county.groups.iter().zip(results_of(rules, &county.groups));
+        for ((total, worth), (county_row, result)) in self.groups.iter_mut().zip(county_rows) {
             total.change(county_row, Sign::Add)?;
             Sign::Add.apply_scaled(worth, &ratio.times(result))?;
         }
@@ -145,10 +141,8 @@ fn results_of(rules: &Rules, rows: &[GroupTotal]) -> Vec<Delegates> {
     let mut results = Vec::with_capacity(rows.len());
     for index in 0..rules.groups().len() {
         results.push(rules.result_of(&rules.numbers_of_group(rows, index)));
-        results.resize(
-            stride.saturating_mul(index.saturating_add(1)),
-            Delegates::ZERO,
-        );
+        let end = stride.saturating_mul(index.saturating_add(1));
+        results.resize(end, Delegates::ZERO);
     }
     results.resize(rows.len(), Delegates::ZERO);
     results
@@ -218,11 +212,8 @@ impl Totals {
         for (id, total) in &mut pools {
             total.attendees = attendance.get(id).copied().unwrap_or(total.attendees);
         }
-        Self::of_areas(
-            counties,
-            pools,
-            (rules, roster, &Scale::of(roster.counties())),
-        )
+        let scale = Scale::of(roster.counties());
+        Self::of_areas(counties, pools, (rules, roster, &scale))
     }
 
     /// The totals of these counties and pools: districts and contest follow from the counties.

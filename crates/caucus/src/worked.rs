@@ -26,10 +26,8 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
     match award(rules, unit, worksheet) {
         Award::Settled { by: seats, steps } => {
             push_steps(&mut lines, &steps, rules, to_elect, counts);
-            let awards: Vec<String> = seats
-                .iter()
-                .map(|(group, count)| alloc::format!("{group} {count}"))
-                .collect();
+            let describe = |(group, count)| alloc::format!("{group} {count}");
+            let awards: Vec<String> = seats.iter().map(describe).collect();
             lines.push(alloc::format!("the award: {}", awards.join(", ")));
         }
         Award::TieToBreak(tie) => {
@@ -41,9 +39,8 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
             ));
         }
         Award::OneDelegate { largest } => {
-            lines.push(String::from(
-                "one delegate is elected by the whole room, and no groups are formed",
-            ));
+            let line = "one delegate is elected by the whole room, and no groups are formed";
+            lines.push(line.into());
             lines.push(match largest.first() {
                 None => String::from("no counts are written"),
                 Some(group) => alloc::format!(
@@ -60,9 +57,7 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
                 attendees,
             };
             push_steps(&mut lines, &[step], rules, to_elect, counts);
-            lines.push(String::from(
-                "no group is viable: groups must join until one is",
-            ));
+            lines.push("no group is viable: groups must join until one is".into());
         }
         Award::Nothing => lines.push(String::from("nothing is to be awarded")),
     }
@@ -90,9 +85,8 @@ fn push_steps(
     counts: &Alignments,
 ) {
     let needed = threshold(rules, to_elect, counts.attendees);
-    let too_many = steps
-        .iter()
-        .any(|step| matches!(step, Step::TooManyGroups { .. }));
+    let is_merge = |step: &Step| matches!(step, Step::TooManyGroups { .. });
+    let too_many = steps.iter().any(is_merge);
     for step in steps {
         lines.push(step.to_string());
         if !matches!(step, Step::Needed { .. }) {

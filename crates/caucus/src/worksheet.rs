@@ -71,11 +71,8 @@ impl<N> Worksheet<N> {
     pub fn new(cells: impl IntoIterator<Item = (Cell, N)>, ties: Vec<Tie>) -> Self {
         let mut cells: Vec<_> = cells.into_iter().collect();
         if !cells.is_sorted_by(|(before, _), (after, _)| before < after) {
-            cells = cells
-                .into_iter()
-                .collect::<BTreeMap<_, _>>()
-                .into_iter()
-                .collect();
+            let unique: BTreeMap<_, _> = cells.into_iter().collect();
+            cells = unique.into_iter().collect();
         }
         Self { cells, ties }
     }
@@ -94,10 +91,7 @@ impl<N> Worksheet<N> {
     /// The content of a cell.
     pub fn get(&self, cell: &Cell) -> Option<&N> {
         let index = self.cells.binary_search_by(|(listed, _)| listed.cmp(cell));
-        index
-            .ok()
-            .and_then(|index| self.cells.get(index))
-            .map(|(_, number)| number)
+        self.cells.get(index.ok()?).map(|(_, number)| number)
     }
 
     /// The cells of one column, ascending by group.
@@ -132,15 +126,10 @@ impl<N> Worksheet<N> {
         if first.is_some_and(|column| self.column(column.id).len() == rules.groups().len()) {
             return Vec::new();
         }
-        let listed = || {
-            self.cells
-                .iter()
-                .filter_map(|(cell, _)| cell.group.as_ref())
-        };
+        let listed = self.cells.iter().filter_map(|(it, _)| it.group.as_ref());
         let groups = rules.groups().iter().map(|group| &group.id);
-        groups
-            .filter(|id| listed().all(|other| other != *id))
-            .collect()
+        let missing = groups.filter(|id| listed.clone().all(|other| other != *id));
+        missing.collect()
     }
 
     /// The same sheet with an empty row for each missing group.
@@ -154,12 +143,8 @@ impl<N> Worksheet<N> {
             return self;
         }
         let is_missing = |cell: &Cell| cell.group.as_ref().is_some_and(|id| missing.contains(&id));
-        self.with(
-            rules
-                .cells()
-                .filter(is_missing)
-                .map(|cell| (cell, N::default())),
-        )
+        let missing_cells = rules.cells().filter(is_missing);
+        self.with(missing_cells.map(|cell| (cell, N::default())))
     }
 
     /// Whether it has exactly the cells of the form. With contests the rules must be those of its unit.
@@ -176,10 +161,7 @@ impl<N> Worksheet<N> {
         };
         // The groups of the rules ascend, as those of a column do.
         form.room().iter().all(|column| listed(column).eq([None]))
-            && form
-                .columns()
-                .iter()
-                .all(|column| listed(column).eq(groups()))
+            && form.columns().iter().all(|it| listed(it).eq(groups()))
             && self.cells.len() == rules.cells().count()
     }
 }
@@ -237,11 +219,8 @@ impl RawWorksheet {
         let (election, rules) = (rules, rules.of_unit(unit));
         let mut problems = Vec::new();
         if self.unit != unit.id.as_str() {
-            let what = alloc::format!(
-                "the sheet says `{}`, it is sent for `{}`",
-                self.unit,
-                unit.id
-            );
+            let (stated, actual) = (&self.unit, &unit.id);
+            let what = alloc::format!("the sheet says `{stated}`, it is sent for `{actual}`");
             problems.push(problem("unit", what));
         }
         let mut cells = Vec::new();
@@ -301,13 +280,9 @@ impl RawWorksheet {
 impl RawTie {
     fn check(&self, rules: &Rules) -> Result<Tie, String> {
         let to_id = |text: &String| {
-            let group = rules
-                .groups()
-                .iter()
-                .find(|group| group.id.as_str() == text);
-            group
-                .map(|group| group.id.clone())
-                .ok_or_else(|| alloc::format!("there is no group `{text}`"))
+            let mut ids = rules.groups().iter().map(|group| &group.id);
+            let id = ids.find(|id| id.as_str() == text).cloned();
+            id.ok_or_else(|| alloc::format!("there is no group `{text}`"))
         };
         let groups: BTreeSet<GroupId> = self.groups.iter().map(to_id).collect::<Result<_, _>>()?;
         let settled_for = to_id(&self.settled_for)?;
@@ -321,13 +296,8 @@ impl RawTie {
                 }
             });
         }
-        Tie::new(
-            self.kind,
-            groups.into_iter().collect(),
-            settled_for,
-            self.by,
-        )
-        .map_err(|error| error.to_string())
+        let groups = groups.into_iter().collect();
+        Tie::new(self.kind, groups, settled_for, self.by).map_err(|error| error.to_string())
     }
 }
 

@@ -2,6 +2,7 @@
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
+use core::cmp::Ordering;
 
 use super::{Award, StepLog, TieToBreak, count_after_tie};
 use crate::count::{Delegates, People};
@@ -93,9 +94,9 @@ impl<'a> Shares<'a> {
         }
         loop {
             let (direction, gap) = match awarded.cmp(&to_elect) {
-                core::cmp::Ordering::Equal => return self.into_settled(),
-                core::cmp::Ordering::Greater => (Direction::Take, awarded.checked_sub(to_elect)),
-                core::cmp::Ordering::Less => (Direction::Give, to_elect.checked_sub(awarded)),
+                Ordering::Equal => return self.into_settled(),
+                Ordering::Greater => (Direction::Take, awarded.checked_sub(to_elect)),
+                Ordering::Less => (Direction::Give, to_elect.checked_sub(awarded)),
             };
             let gap = gap.unwrap_or_default().get();
             let Some((claim, count)) = self.strongest_claim(direction) else {
@@ -124,19 +125,10 @@ impl<'a> Shares<'a> {
 
     /// The strongest claim to the next step, and how many groups have it.
     fn strongest_claim(&self, direction: Direction) -> Option<(i128, u64)> {
-        let mut strongest: Option<(i128, u64)> = None;
-        for claim in self
-            .rows
-            .iter()
-            .filter_map(|row| self.claim(direction, row))
-        {
-            strongest = match strongest {
-                Some((most, count)) if claim == most => Some((most, count.saturating_add(1))),
-                Some((most, count)) if claim < most => Some((most, count)),
-                Some(_) | None => Some((claim, 1)),
-            };
-        }
-        strongest
+        let claims = self.rows.iter().filter_map(|it| self.claim(direction, it));
+        let strongest = claims.clone().max()?;
+        let count = claims.filter(|claim| *claim == strongest).count();
+        Some((strongest, u64::try_from(count).unwrap_or(u64::MAX)))
     }
 
     /// Takes from, or gives to, every group with this claim.
@@ -186,19 +178,11 @@ impl<'a> Shares<'a> {
     }
 
     fn into_tie(self, direction: Direction, claim: i128, prizes: u64) -> Award {
-        let groups = self
-            .rows
-            .iter()
-            .filter(|row| self.claim(direction, row) == Some(claim))
-            .map(|row| row.group.clone())
-            .collect();
-        TieToBreak::open_award(
-            direction.kind(),
-            groups,
-            prizes,
-            Self::by_group(self.rows),
-            self.log,
-        )
+        let has_claim = |row: &&ShareRow<'_>| self.claim(direction, row) == Some(claim);
+        let tied = self.rows.iter().filter(has_claim);
+        let groups = tied.map(|row| row.group.clone()).collect();
+        let so_far = Self::by_group(self.rows);
+        TieToBreak::open_award(direction.kind(), groups, prizes, so_far, self.log)
     }
 }
 

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Row, SheetFacts, cells, column_finding};
-use crate::column::ColumnId;
+use crate::column::{Cell, ColumnId};
 use crate::count::{Delegates, People};
 use crate::delegates::{Award, settle_ties};
 use crate::finding::{Finding, FindingCode, NOT_RECORDED};
@@ -31,7 +31,7 @@ impl SheetFacts<'_> {
         let viable = self.count_viable(needed, |row| row.last);
         for row in &self.rows {
             let mut report = |code| {
-                let marked = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], row.group);
+                let marked = award_cells(row.group);
                 let Row { last, awarded, .. } = row;
                 let figures = alloc::format!("final {last}, needed {needed}, {awarded} delegates");
                 findings.push(Finding::new(code, marked, figures));
@@ -86,11 +86,8 @@ impl SheetFacts<'_> {
             let Some(smaller) = viable().find(favoured) else {
                 continue;
             };
-            let mut marked = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], larger.group);
-            marked.extend(cells(
-                &[ColumnId::FINAL, ColumnId::DELEGATES],
-                smaller.group,
-            ));
+            let mut marked = award_cells(larger.group);
+            marked.extend(award_cells(smaller.group));
             let figures = alloc::format!(
                 "{} of {} people has {}, {} of {} people has {}",
                 larger.group,
@@ -134,7 +131,7 @@ impl SheetFacts<'_> {
         let max = max.unwrap_or_default();
         for row in self.rows.iter().filter(|row| row.awarded > Delegates::ZERO) {
             let mut report = |code| {
-                let marked = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], row.group);
+                let marked = award_cells(row.group);
                 let figures = alloc::format!("final {}, the largest has {max}", row.last);
                 findings.push(Finding::new(code, marked, figures));
             };
@@ -153,14 +150,8 @@ impl SheetFacts<'_> {
         let (groups, prize, recorded) = match &self.award {
             Award::TieToBreak(tie) => {
                 let prize = alloc::format!("{} ({})", tie.prizes, tie.kind);
-                let recorded = match settle_ties(self.award.clone(), self.counts) {
-                    Award::Settled { .. } => true,
-                    Award::TieToBreak(_)
-                    | Award::OneDelegate { .. }
-                    | Award::NobodyViable { .. }
-                    | Award::Nothing => false,
-                };
-                (&tie.groups, prize, recorded)
+                let award = settle_ties(self.award.clone(), self.counts);
+                (&tie.groups, prize, matches!(award, Award::Settled { .. }))
             }
             // The room may settle an equal vote in any way, but the sheet should record how it did.
             Award::OneDelegate { largest } if largest.len() > 1 => {
@@ -177,9 +168,7 @@ impl SheetFacts<'_> {
         } else {
             String::from(NOT_RECORDED)
         };
-        let marked = groups
-            .iter()
-            .flat_map(|group| cells(&[ColumnId::FINAL, ColumnId::DELEGATES], group));
+        let marked = groups.iter().flat_map(award_cells);
         let figures = alloc::format!("{} groups tied for {prize}: {recorded}", groups.len());
         let code = FindingCode::GameOfChance;
         findings.push(Finding::new(code, marked.collect(), figures));
@@ -190,6 +179,11 @@ impl SheetFacts<'_> {
         let texts: Vec<String> = self.counts.ties.iter().map(describe).collect();
         alloc::format!("settled for {}", texts.join(", "))
     }
+}
+
+/// A group's final alignment and delegates.
+fn award_cells(group: &GroupId) -> Vec<Cell> {
+    cells(&[ColumnId::FINAL, ColumnId::DELEGATES], group)
 }
 
 /// The groups that have any: `biden 2, sanders 1`.

@@ -10,7 +10,7 @@ use crate::column::{Cell, ColumnId};
 use crate::finding::{Finding, FindingCode};
 use crate::form::{Check, Relation, Sum, Weight};
 use crate::id::GroupId;
-use crate::roster::{Kind, Unit};
+use crate::roster::Unit;
 use crate::rules::Rules;
 use crate::worksheet::Worksheet;
 
@@ -21,11 +21,7 @@ pub(super) fn count_findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) 
     let votes = worksheet.total(result);
     let min = rules.min_ballots(worksheet, result);
     let cells = || result.columns().map(Cell::total).collect();
-    if let Kind::Precinct {
-        size: Some(size), ..
-    } = &unit.kind
-        && min > *size
-    {
+    if let Some(size) = unit.size().filter(|size| min > *size) {
         let figures = match rules.method().marks() {
             1 => alloc::format!("{votes} counted, {size} may vote here"),
             _ => {
@@ -71,22 +67,12 @@ pub(super) fn check_form(
         // A check that names only columns of the groups applies to each group.
         if check_columns().all(|id| columns.iter().any(|column| column.id == id)) {
             for group in rules.groups() {
-                let side = |sum| Side::exactly(worksheet.of_group(sum, &group.id));
-                findings.extend(run_check(
-                    rules,
-                    check,
-                    [&check.left, &check.right].map(side),
-                    Some(&group.id),
-                ));
+                let side = |sum: &Sum| Side::exactly(worksheet.of_group(sum, &group.id));
+                findings.extend(run_check(rules, check, side, Some(&group.id)));
             }
         } else {
-            let side = |sum| Side::from_sheet(unit, rules, worksheet, sum);
-            findings.extend(run_check(
-                rules,
-                check,
-                [&check.left, &check.right].map(side),
-                None,
-            ));
+            let side = |sum: &Sum| Side::from_sheet(unit, rules, worksheet, sum);
+            findings.extend(run_check(rules, check, side, None));
         }
     }
 }
@@ -141,9 +127,10 @@ impl Side {
 fn run_check(
     rules: &Rules,
     check: &Check,
-    [left, right]: [Side; 2],
+    side: impl Fn(&Sum) -> Side,
     group: Option<&GroupId>,
 ) -> Option<Finding> {
+    let (left, right) = (side(&check.left), side(&check.right));
     let is_larger = left.min > right.max;
     let overlaps = !is_larger && right.min <= left.max;
     let (passes, demand) = match check.relation {

@@ -15,19 +15,15 @@ use crate::worksheet::Worksheet;
 
 /// The findings about a unit's whole sheet, whose rules these are.
 pub(super) fn split_findings(unit: &Unit, rules: &Rules, sheet: &Worksheet) -> Vec<Finding> {
-    let checks = rules
-        .form()
-        .checks()
-        .iter()
-        .filter(|it| it.weight == Weight::Must);
+    let checks = rules.form().checks().iter();
+    let checks = checks.filter(|it| it.weight == Weight::Must);
     let is_of_room = |id| rules.form().room().iter().any(|it| it.id == id);
     let checks = checks
         .filter(|it| it.right.columns().all(is_of_room) && !it.left.columns().any(is_of_room));
     let brackets = rules.brackets().into_iter().filter(|parts| parts.len() > 1);
     let findings = brackets.flat_map(|parts| {
-        checks
-            .clone()
-            .filter_map(move |it| run_check(unit, rules, &parts, it, sheet))
+        let run = move |check| run_check(unit, rules, &parts, check, sheet);
+        checks.clone().filter_map(run)
     });
     findings.collect()
 }
@@ -42,18 +38,14 @@ fn run_check(
     let min =
         |part: &&Rules| Some(Side::from_sheet(unit, part, &sheet.part(part)?, &check.left).min);
     let minimums: Vec<u64> = parts.iter().filter_map(min).collect();
-    let (total, room) = (
-        minimums.iter().copied().fold(0, u64::saturating_add),
-        sheet.total(&check.right),
-    );
+    let total = minimums.iter().copied().fold(0, u64::saturating_add);
+    let room = sheet.total(&check.right);
     // A contest that is too large alone has its own finding.
     if total <= room || minimums.iter().any(|ballots| *ballots > room) {
         return None;
     }
-    let names: Vec<String> = parts
-        .iter()
-        .filter_map(|it| Some(it.contest()?.name.clone()))
-        .collect();
+    let contests = parts.iter().filter_map(|it| it.contest());
+    let names: Vec<String> = contests.map(|it| it.name.clone()).collect();
     let figures = alloc::format!(
         "{} together: {} need at least {total} ballots, {} {room}: the first must not be larger",
         listed(&names, "and"),
@@ -61,10 +53,8 @@ fn run_check(
         rules.form().names(&check.right)
     );
     let part_cells = parts.iter().flat_map(|part| {
-        check
-            .left
-            .columns()
-            .map(|id| part.whole_cell(&Cell::total(id)))
+        let totals = check.left.columns().map(Cell::total);
+        totals.map(|cell| part.whole_cell(&cell))
     });
     let cells = part_cells.chain(check.right.columns().map(Cell::total));
     Some(Finding::new(FindingCode::Must, cells.collect(), figures))

@@ -57,11 +57,8 @@ impl Bounds<'_> {
             let is_same = |votes| (votes >= self.needed) == passes;
             return fixed.iter().any(|it| *it > 0) && is_same(votes) && is_same(max(votes));
         }
-        let write_ins = self
-            .ranking
-            .lines()
-            .iter()
-            .find(|it| it.group.is_write_ins());
+        let lines = self.ranking.lines();
+        let write_ins = lines.iter().find(|it| it.group.is_write_ins());
         let min_write_ins = write_ins.map_or(0, |it| self.fixed_votes(it));
         let marks = self.max_votes.saturating_mul(method.marks().into());
         let max_write_ins = write_ins.map_or(0, |_| min_write_ins.saturating_add(marks));

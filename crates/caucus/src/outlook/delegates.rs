@@ -21,11 +21,8 @@ pub(super) fn can_change(
     results: &Results,
     open: &[&OpenUnit<'_>],
 ) -> bool {
-    let Some(mut fixed) = rules
-        .delegation()
-        .and_then(|_| Division::new(rules, results))
-        .filter(|_| !open.is_empty())
-    else {
+    let delegation = rules.delegation().filter(|_| !open.is_empty());
+    let Some(mut fixed) = delegation.and_then(|_| Division::new(rules, results)) else {
         return false;
     };
     if open.iter().any(|unit| unit.is_unbounded()) {
@@ -37,12 +34,10 @@ pub(super) fn can_change(
         fixed.remove(roster.district_of(rules, unit.unit), &votes.collect());
     }
     let max_votes = |district: Option<&DistrictId>| {
-        let units = open
-            .iter()
-            .filter(|it| district.is_none() || roster.district_of(rules, it.unit) == district);
-        units
-            .filter_map(|it| it.max_votes())
-            .fold(0, u64::saturating_add)
+        let is_in_area = |unit| district.is_none() || roster.district_of(rules, unit) == district;
+        let units = open.iter().filter(|it| is_in_area(it.unit));
+        let limits = units.filter_map(|it| it.max_votes());
+        limits.fold(0, u64::saturating_add)
     };
     let (rule, statewide) = (&fixed.rule, extremes(&fixed.statewide, max_votes(None)));
     let winners: BTreeSet<Option<&GroupId>> =

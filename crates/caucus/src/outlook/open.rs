@@ -38,21 +38,16 @@ pub(super) struct OpenPool<'a> {
 impl<'a> OpenUnit<'a> {
     /// The unit, if something is open about it.
     pub(super) fn new(rules: &Rules, state: &UnitState<'a>) -> Option<Self> {
-        let UnitState {
-            unit,
-            worksheet,
-            standing,
-            dispute,
-        } = *state;
+        let (unit, worksheet) = (state.unit, state.worksheet);
         let result = rules.form().result();
         let groups = || rules.groups().iter().map(|group| &group.id);
         let current: Vec<u64> = groups()
             .map(|group| worksheet.map_or(0, |worksheet| worksheet.of_group(result, group)))
             .collect();
-        let (kind, chance) = match (standing, worksheet) {
+        let (kind, chance) = match (state.standing, worksheet) {
             (Standing::Silent, _) | (_, None) => (OpenKind::Silent, None),
             (Standing::Held, Some(_)) => (OpenKind::Held, None),
-            (Standing::Received | Standing::Verified, Some(worksheet)) => match dispute {
+            (Standing::Received | Standing::Verified, Some(worksheet)) => match state.dispute {
                 Dispute::Open => (OpenKind::Disputed, None),
                 Dispute::Settled => (OpenKind::Chance, Some(tie_ranges(rules, unit, worksheet)?)),
             },
@@ -99,10 +94,8 @@ impl<'a> OpenUnit<'a> {
             Some(chance) => {
                 let range = |index: usize| chance.get(index).copied();
                 let min = range(leader).map_or_else(|| current(leader), |(min, _)| min);
-                (
-                    min,
-                    range(rival).map_or_else(|| current(rival), |(_, max)| max),
-                )
+                let max = range(rival).map_or_else(|| current(rival), |(_, max)| max);
+                (min, max)
             }
         };
         let lost = current(leader).saturating_sub(min);

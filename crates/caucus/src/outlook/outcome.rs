@@ -45,10 +45,8 @@ pub fn can_change(
     units: &[UnitState<'_>],
 ) -> Result<bool, TotalsError> {
     if rules.award().is_none() {
-        let open: Vec<_> = units
-            .iter()
-            .filter_map(|it| OpenUnit::new(rules, it))
-            .collect();
+        let units = units.iter();
+        let open: Vec<_> = units.filter_map(|it| OpenUnit::new(rules, it)).collect();
         return Ok(bounds::can_change(rules, ranking, &Vec::from_iter(&open)));
     }
     let sheets = units.iter();
@@ -118,11 +116,7 @@ impl OutlookInput<'_> {
             ),
             None => (can_change, !ranking.winners().tied.is_empty()),
         };
-        let outcome = if can_change || is_tied {
-            Decision::NotDecidableYet
-        } else {
-            Decision::Decided
-        };
+        let outcome = Decision::decided_if(!can_change && !is_tied);
         Prospect {
             outlook,
             outcome: (!is_plain || national.is_some()).then_some(outcome),

@@ -188,11 +188,8 @@ impl fmt::Display for AwardRules {
         }
         for pool in &self.pools {
             let district = pool.district.as_ref().map_or("-", DistrictId::as_str);
-            writeln!(
-                f,
-                "pool {} {} {district} {}",
-                pool.id, pool.worth, pool.name
-            )?;
+            let Pool { id, name, .. } = pool;
+            writeln!(f, "pool {id} {} {district} {name}", pool.worth)?;
         }
         Ok(())
     }

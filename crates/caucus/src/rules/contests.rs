@@ -109,10 +109,8 @@ impl Rules {
 
     /// One count for each contest, in the order of the paper. Rules without contests are their own only part.
     pub fn parts(&self) -> impl Iterator<Item = &Self> + Clone {
-        let only_part = (!self.has_contests()).then_some(self);
-        only_part
-            .into_iter()
-            .chain(self.shared_parts().iter().map(Arc::as_ref))
+        let only_part = (!self.has_contests()).then_some(self).into_iter();
+        only_part.chain(self.shared_parts().iter().map(Arc::as_ref))
     }
 
     /// The count of one contest.
@@ -124,9 +122,8 @@ impl Rules {
     /// The count of the contest with this id, or else with this name in any case and with any punctuation.
     pub fn part_named(&self, name: &str) -> Option<&Self> {
         let fold = |text: &str| {
-            let words = text
-                .split(|it: char| !it.is_alphanumeric())
-                .filter(|it| !it.is_empty());
+            let words = text.split(|it: char| !it.is_alphanumeric());
+            let words = words.filter(|it| !it.is_empty());
             words.map(str::to_lowercase).collect::<Vec<_>>()
         };
         let unique_part = |is_match: &dyn Fn(&ContestHeading) -> bool| {
@@ -417,21 +414,20 @@ impl Rules {
         for part in self.parts() {
             if let Some(contest) = part.contest().filter(|_| self.has_contests()) {
                 writeln!(f, "contest {} {}", contest.id, contest.name)?;
-                part.omitted()
-                    .iter()
-                    .try_for_each(|id| writeln!(f, "without {id}"))?;
+                if let Some(id) = part.omitted() {
+                    writeln!(f, "without {id}")?;
+                }
             }
             write!(f, "{}", part.method)?;
-            part.delegation
-                .iter()
-                .try_for_each(|it| write!(f, "{it}"))?;
+            if let Some(delegation) = &part.delegation {
+                write!(f, "{delegation}")?;
+            }
             for group in &part.groups {
                 writeln!(f, "group {} {}", group.id, group.name)?;
             }
         }
-        let own_id = self
-            .sheet_id()
-            .filter(|_| self.parts().any(|part| self.splits(part)));
+        let has_brackets = self.parts().any(|part| self.splits(part));
+        let own_id = self.sheet_id().filter(|_| has_brackets);
         for (id, sheet) in self.sheets().chain(own_id.map(|id| (id, self))) {
             write!(f, "sheet {id}")?;
             let parts = sheet

@@ -78,10 +78,8 @@ impl Delegation {
             (total, "")
         } else {
             let parts = listed(&parts, "and");
-            (
-                format!("{total}: {parts}. Each part is divided separately"),
-                " there",
-            )
+            let total = format!("{total}: {parts}. Each part is divided separately");
+            (total, " there")
         };
         let takes_all = self.takes_all.map(|it| {
             let owner = if scope.is_empty() {
@@ -89,10 +87,8 @@ impl Delegation {
             } else {
                 "the whole state's"
             };
-            format!(
-                "A candidate with {} of {owner} votes takes all",
-                it.in_words()
-            )
+            let share = it.in_words();
+            format!("A candidate with {share} of {owner} votes takes all")
         });
         let sharers = match self.threshold {
             Some(it) => format!("candidates with {} of the votes{scope}", it.in_words()),
@@ -108,12 +104,8 @@ impl Delegation {
                 "Shares are rounded up, from first place down, until none is left"
             }
         };
-        with_full_stops(
-            [total]
-                .into_iter()
-                .chain(takes_all)
-                .chain([sharing, rounding.into()]),
-        )
+        let sentences = [Some(total), takes_all, Some(sharing), Some(rounding.into())];
+        with_full_stops(sentences.into_iter().flatten())
     }
 }
 

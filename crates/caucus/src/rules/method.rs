@@ -163,10 +163,8 @@ impl Needs {
     /// Whether `part` of `all` is enough. Zero never is.
     pub(crate) fn is_reached(self, part: &Sde, all: &Sde) -> bool {
         let multiply = |value: &Sde, factor| product(value.ratio(), Sde::of_number(factor).ratio());
-        let (actual, needed) = (
-            multiply(part, self.share.denominator()),
-            multiply(all, self.share.numerator()),
-        );
+        let actual = multiply(part, self.share.denominator());
+        let needed = multiply(all, self.share.numerator());
         *part > Sde::zero() && (actual > needed || self.is_inclusive && actual == needed)
     }
 
@@ -195,11 +193,7 @@ impl Needs {
 
     /// `more than half`, `at least two thirds` or `at least 60%`.
     pub fn in_words(self) -> String {
-        let bound = if self.is_inclusive {
-            "at least"
-        } else {
-            "more than"
-        };
+        let bound = self.bound().replace('-', " ");
         match (self.share.numerator(), self.share.denominator()) {
             (1, 2) => format!("{bound} half"),
             (2, 3) => format!("{bound} two thirds"),

@@ -86,10 +86,8 @@ impl Rules {
 fn form_and_award(lines: &mut Lines<'_>) -> Result<(Form, Option<AwardRules>, u32), LineError> {
     if form::is_next(lines) {
         let form = form::read(lines)?;
-        let award = lines
-            .peek_after("award")
-            .map(|_| form::award(lines, &form))
-            .transpose()?;
+        let has_award = lines.peek_after("award").is_some();
+        let award = has_award.then(|| form::award(lines, &form)).transpose()?;
         return Ok((form, award, 0));
     }
     let (viability, rounding, half) = thresholds(lines)?;
@@ -199,8 +197,8 @@ fn required<T>(
 fn repeated<T, K: Ord>(
     lines: &mut Lines<'_>,
     keyword: &str,
-    key: impl Fn(&T) -> K,
     read: impl Fn(&str) -> Result<T, String>,
+    key: impl Fn(&T) -> K,
 ) -> Result<Vec<T>, LineError> {
     let mut items: Vec<T> = Vec::new();
     while let Some(rest) = lines.peek_after(keyword) {
@@ -219,20 +217,16 @@ fn repeated<T, K: Ord>(
 
 fn read_viability(lines: &mut Lines<'_>) -> Result<Vec<ViabilityStep>, LineError> {
     let first_line = lines.number();
-    let steps = repeated(
-        lines,
-        "viability",
-        |step: &ViabilityStep| step.from,
-        |rest| {
-            let mut words = rest.splitn(2, ' ');
-            let from = parse_elected(words.next())?;
-            let rule = field(words.next(), "`whole-room` or a share", |text| match text {
-                "whole-room" => Some(ViabilityRule::WholeRoom),
-                share => Share::parse(share).map(ViabilityRule::Share),
-            })?;
-            Ok(ViabilityStep { from, rule })
-        },
-    )?;
+    let parse_step = |rest: &str| {
+        let mut words = rest.splitn(2, ' ');
+        let from = parse_elected(words.next())?;
+        let rule = field(words.next(), "`whole-room` or a share", |text| match text {
+            "whole-room" => Some(ViabilityRule::WholeRoom),
+            share => Share::parse(share).map(ViabilityRule::Share),
+        })?;
+        Ok(ViabilityStep { from, rule })
+    };
+    let steps = repeated(lines, "viability", parse_step, |step| step.from)?;
     match steps.first() {
         Some(step) if step.from.get() == 1 => check_whole_room(first_line, steps),
         Some(_) | None => Err(LineError::new(first_line, "expected `viability 1 …` first")),
@@ -257,20 +251,15 @@ fn check_whole_room(
 
 fn read_satellites(lines: &mut Lines<'_>) -> Result<Vec<SatelliteStep>, LineError> {
     let first_line = lines.number();
-    let steps = repeated(
-        lines,
-        "satellite",
-        |step: &SatelliteStep| step.from,
-        |rest| {
-            let mut words = rest.splitn(2, ' ');
-            let from = field(words.next(), "a number of attendees", People::parse)?;
-            let delegates = parse_elected(words.next())?;
-            Ok(SatelliteStep { from, delegates })
-        },
-    )?;
-    match steps.first() {
-        Some(step) if step.from.get() == 1 => {}
-        Some(_) | None => return Err(LineError::new(first_line, "expected `satellite 1 …` first")),
+    let parse_step = |rest: &str| {
+        let mut words = rest.splitn(2, ' ');
+        let from = field(words.next(), "a number of attendees", People::parse)?;
+        let delegates = parse_elected(words.next())?;
+        Ok(SatelliteStep { from, delegates })
+    };
+    let steps = repeated(lines, "satellite", parse_step, |step| step.from)?;
+    if steps.first().is_none_or(|step| step.from.get() != 1) {
+        return Err(LineError::new(first_line, "expected `satellite 1 …` first"));
     }
     let mut before = Delegates::ZERO;
     for (line, step) in (first_line..).zip(&steps) {
@@ -284,40 +273,28 @@ fn read_satellites(lines: &mut Lines<'_>) -> Result<Vec<SatelliteStep>, LineErro
 }
 
 fn read_pools(lines: &mut Lines<'_>) -> Result<Vec<Pool>, LineError> {
-    repeated(
-        lines,
-        "pool",
-        |pool: &Pool| pool.id.clone(),
-        |rest| {
-            let mut words = rest.splitn(4, ' ');
-            let id = field(words.next(), "a pool's id", PoolId::parse)?;
-            let worth = field(
-                words.next(),
-                "a number of state delegates",
-                Delegates::parse,
-            )?;
-            let district = field(words.next(), "a district or `-`", parse_district)?;
-            let name = field(words.next(), "a name", parse_name)?;
-            Ok(Pool {
-                id,
-                worth,
-                district,
-                name,
-            })
-        },
-    )
+    let parse_pool = |rest: &str| {
+        let mut words = rest.splitn(4, ' ');
+        let id = field(words.next(), "a pool's id", PoolId::parse)?;
+        let what = "a number of state delegates";
+        let worth = field(words.next(), what, Delegates::parse)?;
+        let district = field(words.next(), "a district or `-`", parse_district)?;
+        let name = field(words.next(), "a name", parse_name)?;
+        Ok(Pool {
+            id,
+            worth,
+            district,
+            name,
+        })
+    };
+    repeated(lines, "pool", parse_pool, |pool| pool.id.clone())
 }
 
 /// Checks that the district of every pool has a `national district` line.
 fn check_districts(first_line: u32, pools: &[Pool], national: &National) -> Result<(), LineError> {
     for (line, pool) in (first_line..).zip(pools) {
-        let Some(district) = &pool.district else {
-            continue;
-        };
-        if !national
-            .districts
-            .iter()
-            .any(|(listed, _)| listed == district)
+        if let Some(district) = &pool.district
+            && !national.districts.iter().any(|(id, _)| id == district)
         {
             let what = alloc::format!(
                 "`pool`: there is no `national district {district}` line for its district"
@@ -330,17 +307,13 @@ fn check_districts(first_line: u32, pools: &[Pool], national: &National) -> Resu
 
 fn groups(lines: &mut Lines<'_>) -> Result<Vec<Group>, LineError> {
     let first_line = lines.number();
-    let groups = repeated(
-        lines,
-        "group",
-        |group: &Group| group.id.clone(),
-        |rest| {
-            let mut words = rest.splitn(2, ' ');
-            let id = field(words.next(), "a group's id", GroupId::parse)?;
-            let name = field(words.next(), "a name", parse_name)?;
-            Ok(Group { id, name })
-        },
-    )?;
+    let parse_group = |rest: &str| {
+        let mut words = rest.splitn(2, ' ');
+        let id = field(words.next(), "a group's id", GroupId::parse)?;
+        let name = field(words.next(), "a name", parse_name)?;
+        Ok(Group { id, name })
+    };
+    let groups = repeated(lines, "group", parse_group, |group| group.id.clone())?;
     if groups.is_empty() {
         return Err(LineError::new(first_line, "expected 1 to 64 `group` lines"));
     }
@@ -359,17 +332,13 @@ fn districts(
     lines: &mut Lines<'_>,
     keyword: &str,
 ) -> Result<Vec<(DistrictId, Delegates)>, LineError> {
-    repeated(
-        lines,
-        keyword,
-        |row: &(DistrictId, Delegates)| row.0.clone(),
-        |rest| {
-            let mut words = rest.splitn(2, ' ');
-            let district = field(words.next(), "a district", DistrictId::parse)?;
-            let delegates = field(words.next(), "a number of delegates", Delegates::parse)?;
-            Ok((district, delegates))
-        },
-    )
+    let parse_row = |rest: &str| {
+        let mut words = rest.splitn(2, ' ');
+        let district = field(words.next(), "a district", DistrictId::parse)?;
+        let delegates = field(words.next(), "a number of delegates", Delegates::parse)?;
+        Ok((district, delegates))
+    };
+    repeated(lines, keyword, parse_row, |(district, _)| district.clone())
 }
 
 fn read_national(lines: &mut Lines<'_>) -> Result<Option<National>, LineError> {

@@ -33,9 +33,8 @@ impl Delegation {
                 )
             };
             let folded = part.to_lowercase().replace("at-large", "at large");
-            let mut words = folded
-                .split_whitespace()
-                .filter(|word| !FILLER_WORDS.contains(word));
+            let words = folded.split_whitespace();
+            let mut words = words.filter(|word| !FILLER_WORDS.contains(word));
             let seats = words.next().map(|word| word.trim_end_matches(".0"));
             let seats = seats.and_then(Delegates::parse).ok_or_else(unknown)?;
             let mut assign = |id: &DistrictId| by_district.insert(id.clone(), seats).is_some();

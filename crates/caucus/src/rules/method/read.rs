@@ -56,10 +56,8 @@ impl Needs {
         let text = SPELLINGS.iter().fold(text.to_lowercase(), respell);
         let text = text.replace('>', " > ").replace('≥', " ≥ ");
         let (mut is_inclusive, mut base, mut shares) = (None, Base::Votes, Vec::new());
-        for word in text
-            .split_whitespace()
-            .filter(|word| !FILLER_WORDS.contains(word))
-        {
+        let words = text.split_whitespace();
+        for word in words.filter(|word| !FILLER_WORDS.contains(word)) {
             match word {
                 ">" | "≥" => is_inclusive = Some(word == "≥"),
                 "ballots" => base = Base::Room(ColumnId::parse(word)?, None),

@@ -151,11 +151,8 @@ fn parse_sheet(
                     "only some voters have `{word}`, so its threshold must be a share of votes"
                 ));
             }
-            outline
-                .splits
-                .entry(contest)
-                .or_default()
-                .insert(id.clone(), opener);
+            let splits = outline.splits.entry(contest).or_default();
+            splits.insert(id.clone(), opener);
             bracket = before_close.is_none().then_some(opener);
         }
         listed.push(entry);

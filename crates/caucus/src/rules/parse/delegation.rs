@@ -11,27 +11,18 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<Delegation>, LineErro
     if lines.peek_after("delegates").is_none() {
         return Ok(None);
     }
-    let (count, share) = (
-        "a number of delegates",
-        "`more-than` or `at-least`, and a share",
-    );
+    let count = "a number of delegates";
+    let share = "`more-than` or `at-least`, and a share";
+    let parse_leaders = |text: &str| parse_elected(Some(text)).ok();
     let parse_share = |text: &str| method::threshold(text, Base::Votes);
-    let rounding = "`largest-fraction` or `up-from-top`";
+    let what = "`largest-fraction` or `up-from-top`";
     Ok(Some(Delegation {
         districts: districts(lines, "delegates district")?,
         at_large: required(lines, "delegates at-large", count, Delegates::parse)?,
-        leaders: optional(lines, "delegates leaders", count, |text| {
-            parse_elected(Some(text)).ok()
-        })?
-        .unwrap_or_default(),
+        leaders: optional(lines, "delegates leaders", count, parse_leaders)?.unwrap_or_default(),
         threshold: optional(lines, "delegates qualify", share, parse_share)?,
         takes_all: optional(lines, "delegates all", share, parse_share)?,
-        rounding: required(
-            lines,
-            "delegates rounding",
-            rounding,
-            DelegateRounding::parse,
-        )?,
+        rounding: required(lines, "delegates rounding", what, DelegateRounding::parse)?,
     }))
 }
 

@@ -1,6 +1,7 @@
 //! Reading the form of a sheet, and the award that reads it.
 
 use alloc::collections::BTreeSet;
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -55,20 +56,19 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Form, LineError> {
         return Err(lines.error("expected `column …`"));
     }
     let is_group_column = |id: ColumnId| columns.iter().any(|column| column.id == id);
-    let result = required(lines, "result", "a sum of columns", |text| {
-        sum(text, is_group_column)
-    })?;
+    let group_sum = |text: &str| sum(text, is_group_column);
+    let result = required(lines, "result", "a sum of columns", group_sum)?;
     let mut checks = Vec::new();
     while let Some((weight, rest)) = Weight::ALL
         .into_iter()
         .find_map(|weight| Some((weight, lines.peek_after(weight.as_str())?)))
     {
         if checks.len() == MAX_CHECKS {
-            return Err(lines.error(alloc::format!("at most {MAX_CHECKS} checks")));
+            return Err(lines.error(format!("at most {MAX_CHECKS} checks")));
         }
         let check = check(weight, rest, |id| ids.contains(&id));
         let what = "two sums of the columns above with ` = ` or ` <= ` between them";
-        let expected = || lines.error(alloc::format!("`{weight}`: `{rest}` is not {what}"));
+        let expected = || lines.error(format!("`{weight}`: `{rest}` is not {what}"));
         checks.push(check.ok_or_else(expected)?);
         lines.advance();
     }
@@ -90,21 +90,19 @@ fn columns(
 ) -> Result<Vec<Column>, LineError> {
     let mut columns = Vec::new();
     while let Some(rest) = lines.peek_after(word) {
-        let fault = |what: String| lines.error(alloc::format!("`{word}`: {what}"));
+        let fault = |what: String| lines.error(format!("`{word}`: {what}"));
         if columns.len() == limit {
-            return Err(lines.error(alloc::format!("at most {limit} `{word}` lines")));
+            return Err(lines.error(format!("at most {limit} `{word}` lines")));
         }
         let mut words = rest.splitn(2, ' ');
         let what = "an id of 1 to 16 lower-case letters, digits and `-`";
         let id = field(words.next(), what, ColumnId::parse).map_err(fault)?;
         let name = field(words.next(), "a name", parse_name).map_err(fault)?;
         if RESERVED_IDS.contains(&id.as_str()) {
-            return Err(fault(alloc::format!(
-                "`{id}` is reserved; choose another id"
-            )));
+            return Err(fault(format!("`{id}` is reserved; choose another id")));
         }
         if !ids.insert(id) {
-            return Err(fault(alloc::format!("`{id}` is listed twice")));
+            return Err(fault(format!("`{id}` is listed twice")));
         }
         columns.push(Column { id, name });
         lines.advance();
@@ -114,7 +112,7 @@ fn columns(
 
 fn check(weight: Weight, text: &str, exists: impl Fn(ColumnId) -> bool + Copy) -> Option<Check> {
     let sides = |relation: Relation| {
-        let (left, right) = text.split_once(&alloc::format!(" {relation} "))?;
+        let (left, right) = text.split_once(&format!(" {relation} "))?;
         Some((sum(left, exists)?, relation, sum(right, exists)?))
     };
     let (left, relation, right) = Relation::ALL.into_iter().find_map(sides)?;
@@ -142,19 +140,13 @@ pub(super) fn award(lines: &mut Lines<'_>, form: &Form) -> Result<AwardRules, Li
         return Err(lines.error("the result of an award is one column, its delegates"));
     }
     let is_group_column = |id: ColumnId| form.columns.iter().any(|column| column.id == id);
+    let any_sum = |text: &str| sum(text, |id| form.column(id).is_some());
+    let group_sum = |text: &str| sum(text, is_group_column);
+    let what = "a sum of the columns above";
     let reads = Reads {
-        attendees: required(
-            lines,
-            "uses attendees",
-            "a sum of the columns above",
-            |text| sum(text, |id| form.column(id).is_some()),
-        )?,
-        first: required(lines, "uses first", "a sum of `column` lines", |text| {
-            sum(text, is_group_column)
-        })?,
-        last: required(lines, "uses final", "a sum of `column` lines", |text| {
-            sum(text, is_group_column)
-        })?,
+        attendees: required(lines, "uses attendees", what, any_sum)?,
+        first: required(lines, "uses first", "a sum of `column` lines", group_sum)?,
+        last: required(lines, "uses final", "a sum of `column` lines", group_sum)?,
     };
     let (viability, rounding, half) = thresholds(lines)?;
     Ok(AwardRules {
@@ -180,7 +172,7 @@ pub(super) fn check_size(form: &Form, first_line: u32, groups: &[Group]) -> Resu
     let cells = cells.saturating_add(form.room.len());
     if cells > MAX_CELLS {
         let (groups, columns) = (groups.len(), form.columns.len());
-        let what = alloc::format!(
+        let what = format!(
             "{groups} groups with {columns} columns make {cells} cells, and a sheet has at most {MAX_CELLS}"
         );
         return Err(LineError::new(first_line, what));
