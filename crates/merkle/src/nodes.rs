@@ -98,12 +98,11 @@ const LEVELS: u8 = 64;
 /// Appends the siblings on the path from a node up to the root of `size` leaves.
 fn push_siblings<N: Nodes>(
     nodes: &N,
-    level: u8,
-    index: u64,
+    mut level: u8,
+    mut index: u64,
     size: u64,
     hashes: &mut Vec<Hash>,
 ) -> Result<(), N::Error> {
-    let (mut level, mut index) = (level, index);
     let mut last = size.saturating_sub(1) >> level;
     while last > 0 {
         let sibling = index ^ 1;

@@ -12,7 +12,7 @@
 //! check the result against a signed root.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
@@ -193,23 +193,11 @@ fn range(index: u64, width: u16) -> Range<u64> {
 /// The number in groups of three digits, with an `x` before all but the last, and the width of a partial
 /// tile.
 fn path_tail(index: u64, width: u16) -> String {
-    let digits = index.to_string();
-    let missing = digits
-        .len()
-        .next_multiple_of(3)
-        .saturating_sub(digits.len());
-    let padded = format!("{}{digits}", "0".repeat(missing));
-    let mut groups: Vec<String> = Vec::new();
-    for group in padded.as_bytes().chunks(3) {
-        groups.push(group.iter().copied().map(char::from).collect());
-    }
-    let mut path = groups.join("/x");
-    if groups.len() > 1 {
-        path.insert(0, 'x');
-        // The last group has no mark.
-        if let Some(mark) = path.rfind('x') {
-            path.remove(mark);
-        }
+    let mut path = format!("{:03}", index % 1_000);
+    let mut rest = index / 1_000;
+    while rest > 0 {
+        path = format!("x{:03}/{path}", rest % 1_000);
+        rest /= 1_000;
     }
     if width < TILE_WIDTH {
         path = format!("{path}.p/{width}");
@@ -221,11 +209,8 @@ fn parse_tail(text: &str) -> Option<(u64, u16)> {
     let (number, width) = match text.split_once(".p/") {
         None => (text, TILE_WIDTH),
         Some((number, width)) => {
-            let width: u16 = width.parse().ok()?;
-            (
-                number,
-                Some(width).filter(|width| (1..TILE_WIDTH).contains(width))?,
-            )
+            let width = width.parse::<u16>().ok();
+            (number, width.filter(|it| (1..TILE_WIDTH).contains(it))?)
         }
     };
     let mut index = 0_u64;

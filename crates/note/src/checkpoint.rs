@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use merkle::{Hash, TreeSize};
 
@@ -21,31 +22,19 @@ pub struct Checkpoint {
 impl Checkpoint {
     /// The three lines that are signed, each with its LF.
     pub fn text(&self) -> String {
-        format!(
-            "{}\n{}\n{}\n",
-            self.origin,
-            self.size,
-            b64::encode_hash(&self.root)
-        )
+        let root = b64::encode_hash(&self.root);
+        format!("{}\n{}\n{root}\n", self.origin, self.size)
     }
 
     /// Reads exactly three lines. The specification allows more but advises against them. They are refused
     /// here, because some verifiers cannot read them.
     pub fn parse_text(text: &str) -> Result<Self, CheckpointError> {
-        let mut lines = text.split('\n');
-        let (Some(origin), Some(size), Some(root), Some(""), None) = (
-            lines.next(),
-            lines.next(),
-            lines.next(),
-            lines.next(),
-            lines.next(),
-        ) else {
+        let lines: Vec<&str> = text.splitn(5, '\n').collect();
+        let [origin, size, root, ""] = lines[..] else {
             return Err(CheckpointError::NotThreeLines);
         };
         let origin = Origin::parse(origin).map_err(|_| CheckpointError::Origin)?;
-        let size = parse_decimal(size)
-            .map(TreeSize::new)
-            .ok_or(CheckpointError::Size)?;
+        let size = TreeSize::new(parse_decimal(size).ok_or(CheckpointError::Size)?);
         if size > TreeSize::MAX_STATED {
             return Err(CheckpointError::Size);
         }

@@ -5,10 +5,8 @@ const SYMBOLS: &[u8; 32] = b"0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 
 /// The symbol of the five low bits.
 pub fn symbol(value: u8) -> char {
-    SYMBOLS
-        .get(usize::from(value & 31))
-        .copied()
-        .map_or('0', char::from)
+    let symbol = SYMBOLS.get(usize::from(value & 31));
+    symbol.copied().map_or('0', char::from)
 }
 
 /// The value of a symbol as people type it: lower case is accepted, `O` is read as 0, `I` and `L` as 1.
@@ -18,9 +16,7 @@ pub fn value(symbol: char) -> Option<u8> {
         'I' | 'L' => '1',
         other => other,
     };
-    let position = SYMBOLS
-        .iter()
-        .position(|symbol| char::from(*symbol) == upper)?;
+    let position = SYMBOLS.iter().position(|it| char::from(*it) == upper)?;
     u8::try_from(position).ok()
 }
 

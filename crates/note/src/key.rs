@@ -63,14 +63,7 @@ impl VerifierKey {
     /// Reads a key from trusted storage. [`VerifierKey::parse`] must have checked it before it was stored.
     /// The check is skipped here, because it costs more than verifying a signature.
     pub fn parse_enrolled(text: &str) -> Result<Self, KeyError> {
-        // Base64 may contain a `+` too, so only the first two separate the parts.
-        let mut parts = text.splitn(3, '+');
-        let (Some(name), Some(id), Some(bytes)) = (parts.next(), parts.next(), parts.next()) else {
-            return Err(KeyError::Malformed);
-        };
-        let name = KeyName::parse(name).map_err(|_| KeyError::Malformed)?;
-        let stated = KeyId::parse(id).ok_or(KeyError::Malformed)?;
-        let bytes = b64::decode(bytes).ok_or(KeyError::Malformed)?;
+        let (name, stated, bytes) = split_key_text(text).ok_or(KeyError::Malformed)?;
         let (algorithm, public) = split_key_bytes(&bytes)?;
         let key = Self::new_unchecked(name, algorithm, public)?;
         let actual = key.id;
@@ -264,6 +257,15 @@ pub(crate) fn key_text(algorithm: Algorithm, bytes: &[u8; 32]) -> String {
     let mut tagged = Vec::from([algorithm.byte()]);
     tagged.extend_from_slice(bytes);
     b64::encode(tagged)
+}
+
+/// The name, the key id and the decoded bytes of `<name>+<key id>+<base64>`.
+pub(crate) fn split_key_text(text: &str) -> Option<(KeyName, KeyId, Vec<u8>)> {
+    // Base64 may contain a `+` too, so only the first two separate the parts.
+    let mut parts = text.splitn(3, '+');
+    let name = KeyName::parse(parts.next()?).ok()?;
+    let id = KeyId::parse(parts.next()?)?;
+    Some((name, id, b64::decode(parts.next()?)?))
 }
 
 /// The reverse of [`key_text`], after decoding base64.

@@ -16,11 +16,8 @@ impl KeyName {
 
     /// Reads a name.
     pub fn parse(text: &str) -> Result<Self, BadName> {
-        let is_valid = !text.is_empty()
-            && text.len() <= Self::MAX_LEN
-            && text
-                .bytes()
-                .all(|byte| byte.is_ascii_graphic() && byte != b'+');
+        let allowed = |byte: u8| byte.is_ascii_graphic() && byte != b'+';
+        let is_valid = (1..=Self::MAX_LEN).contains(&text.len()) && text.bytes().all(allowed);
         if is_valid {
             Ok(Self(text.into()))
         } else {
@@ -116,9 +113,7 @@ impl KeyId {
         if text.len() != 2 * Self::LEN || !text.bytes().all(lower_hex) {
             return None;
         }
-        u32::from_str_radix(text, 16)
-            .ok()
-            .map(|id| Self(id.to_be_bytes()))
+        Some(Self(u32::from_str_radix(text, 16).ok()?.to_be_bytes()))
     }
 }
 

@@ -109,10 +109,8 @@ impl<'n> NoteParts<'n> {
         }
         let note = str::from_utf8(bytes).map_err(|error| {
             let valid = bytes.get(..error.valid_up_to()).unwrap_or_default();
-            malformed(
-                lines_in(&String::from_utf8_lossy(valid)),
-                "the note is not UTF-8",
-            )
+            let lines = lines_in(&String::from_utf8_lossy(valid));
+            malformed(lines, "the note is not UTF-8")
         })?;
         let lines = lines_in(note);
         if lines > limits.lines {
@@ -191,8 +189,6 @@ fn lines_in(text: &str) -> usize {
 
 /// An error in the line after `lines_before` complete lines.
 pub(crate) fn malformed(lines_before: usize, what: &'static str) -> NoteError {
-    let line = u32::try_from(lines_before)
-        .unwrap_or(u32::MAX)
-        .saturating_add(1);
+    let line = u32::try_from(lines_before.saturating_add(1)).unwrap_or(u32::MAX);
     NoteError::Malformed { line, what }
 }

@@ -13,8 +13,8 @@ use core::fmt;
 
 use ed25519_dalek::{Signer as _, SigningKey};
 
-use crate::key::{key_text, split_key_bytes};
-use crate::{Algorithm, Checkpoint, KeyId, KeyName, SignatureLine, UnixSeconds, VerifierKey, b64};
+use crate::key::{key_text, split_key_bytes, split_key_text};
+use crate::{Algorithm, Checkpoint, KeyId, KeyName, SignatureLine, UnixSeconds, VerifierKey};
 
 /// A secret key that signs texts (type `0x01`): a chair's, an official's, a node's for the log.
 pub struct SignerKey(Secret);
@@ -143,13 +143,7 @@ impl Secret {
 
     fn parse(text: &str, kind: Algorithm) -> Result<Self, SecretKeyError> {
         let rest = text.strip_prefix(PREFIX).ok_or(SecretKeyError::Malformed)?;
-        let mut parts = rest.splitn(3, '+');
-        let (Some(name), Some(id), Some(bytes)) = (parts.next(), parts.next(), parts.next()) else {
-            return Err(SecretKeyError::Malformed);
-        };
-        let name = KeyName::parse(name).map_err(|_| SecretKeyError::Malformed)?;
-        let stated = KeyId::parse(id).ok_or(SecretKeyError::Malformed)?;
-        let bytes = b64::decode(bytes).ok_or(SecretKeyError::Malformed)?;
+        let (name, stated, bytes) = split_key_text(rest).ok_or(SecretKeyError::Malformed)?;
         let (algorithm, seed) = split_key_bytes(&bytes).map_err(|_| SecretKeyError::Malformed)?;
         if algorithm != kind {
             return Err(SecretKeyError::OtherKind);
@@ -165,11 +159,8 @@ impl Secret {
 
     fn to_text(&self) -> String {
         let bytes = key_text(self.verifier.algorithm(), self.key.as_bytes());
-        format!(
-            "{PREFIX}{}+{}+{bytes}",
-            self.verifier.name(),
-            self.verifier.id()
-        )
+        let (name, id) = (self.verifier.name(), self.verifier.id());
+        format!("{PREFIX}{name}+{id}+{bytes}")
     }
 
     fn line(&self, body: Vec<u8>) -> SignatureLine {
