@@ -52,7 +52,7 @@ pub(crate) fn check_cells<T: Tables, N: Clone + Default>(
 
 /// The added groups that a report lacks and that reviewers must ask for. A canary keeps the rules with which it was
 /// started, and needs no review.
-pub(crate) fn missed_groups<'r, T: Tables>(
+pub(crate) fn missing_added_groups<'r, T: Tables>(
     tables: &T,
     unit: &Unit,
     rules: &'r Rules,

@@ -105,15 +105,15 @@ fn widen_sums<T: Tables>(
         return Err(bad_amendment(what));
     }
     let mut canaries = Vec::new();
-    for (id, sheet) in rows::SHEETS.all(draft)? {
-        if let Some((head, unit)) = sheet.head.as_ref().zip(roster.unit(&id)) {
-            let worksheet = rows::figures_of(draft, head)?;
+    for (id, status) in rows::STATUSES.all(draft)? {
+        if let Some((head, unit)) = status.head.as_ref().zip(roster.unit(&id)) {
+            let worksheet = rows::head_figures(draft, head)?;
             if !is_canary_report(draft, unit, &worksheet)? {
                 return Err(bad_amendment(format!(
                     "precinct `{id}` has reported, so no candidate can be added; if that was a trial, void it first with `tally void`"
                 )));
             }
-            canaries.push((unit, worksheet, sheet.standing()));
+            canaries.push((unit, worksheet, status.standing()));
         }
     }
     let heads = canaries.iter();

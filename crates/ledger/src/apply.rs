@@ -15,7 +15,7 @@ use crate::outcome::Outcome;
 use crate::rows::{self, CountKind, Release};
 use crate::tables::{Fault, Tables};
 use crate::{
-    amend, attest, close, dispute, keys, manifest, publish, recount, review, roster, side,
+    amend, attest, close, dispute, keys, manifest, publish, recount, review, roster, side_state,
     staleness, submit,
 };
 
@@ -61,14 +61,14 @@ pub fn apply_examined<T: Tables>(
                 if (act.leaf.manifest()).is_some_and(|it| it.recovered.is_some()) {
                     amend::restore(&mut draft, files)?;
                 }
-                side::record_leaf_time(&mut draft, time, &outcome)?;
+                side_state::record_leaf_time(&mut draft, time, &outcome)?;
                 outcome
             }
             Err(ApplyError::Fault(fault)) => return Err(fault),
             Err(ApplyError::Refused(refusal)) => {
                 // Drop everything that the refused act has written so far.
                 draft = Draft::new(tables);
-                side::record_refusal(&mut draft, time, &act, &refusal)?;
+                side_state::record_refusal(&mut draft, time, &act, &refusal)?;
                 Outcome::Refused {
                     refusal,
                     head: rows::head_of(tables, intake::subject_unit(&act.leaf))?,
@@ -76,8 +76,8 @@ pub fn apply_examined<T: Tables>(
             }
         },
     };
-    side::advance_time(&mut draft, time)?;
-    draft.seal_side()?;
+    side_state::advance_time(&mut draft, time)?;
+    draft.seal_side_state()?;
     Ok((outcome, draft.into_changes()))
 }
 
@@ -103,8 +103,8 @@ pub(crate) fn dispatch<T: Tables>(
         Leaf::Answer(answer) => dispute::answer(draft, act, answer),
         Leaf::Recanvass(count) => recount::record(draft, act, count, CountKind::Recanvass),
         Leaf::Recount(count) => recount::record(draft, act, count, CountKind::Recount),
-        Leaf::Publish(gate) => publish::set(draft, act, gate, Release::Released),
-        Leaf::Hold(gate) => publish::set(draft, act, gate, Release::Withheld),
+        Leaf::Publish(gate) => publish::set_gate(draft, act, gate, Release::Released),
+        Leaf::Hold(gate) => publish::set_gate(draft, act, gate, Release::Withheld),
         Leaf::Vouchers(vouchers) => roster::add_vouchers(draft, act, vouchers),
         Leaf::Roster(change) => roster::amend(draft, act, change),
         Leaf::Amend(amend) => amend::record(draft, act, amend),

@@ -21,56 +21,58 @@ use crate::apply_error::ApplyError;
 use crate::count_hashes::{self, CountHashes};
 use crate::draft::Draft;
 use crate::rows::history::{UnitEvent, UnitState};
-use crate::rows::{self, Counts, HeadRow, OtherRecords, RivalStanding, SheetRow, Signer};
+use crate::rows::{self, Counts, HeadRow, RecordSet, RivalStanding, Signer, StatusRow};
 use crate::second_entry;
 use crate::tables::{Fault, Table, Tables, corrupt};
 use sums::CountedHead;
 
-/// Writes a unit's sheet with its review reasons and its agreeing second entries recomputed. Then it updates
+/// Writes a unit's status with its review reasons and its agreeing second entries recomputed. Then it updates
 /// everything that depends on them: counts, sums, hashes, and the units with the same counts. Sums change nowhere
 /// else. `figures` are the head's, if the caller has them.
-pub(crate) fn update<T: Tables>(
+pub(crate) fn update_unit<T: Tables>(
     draft: &mut Draft<'_, T>,
     unit: &Unit,
     rules: &Rules,
-    sheet: SheetRow,
+    status: StatusRow,
     figures: Option<&Worksheet>,
 ) -> Result<(), ApplyError> {
-    update_changed_unit(draft, unit, unit, rules, sheet, figures)
+    update_changed_unit(draft, unit, unit, rules, status, figures)
 }
 
-/// As [`update`], for a unit whose roster line changes at the same time: a merge changes its delegates.
+/// As [`update_unit`], for a unit whose roster line changes at the same time: a merge changes its delegates.
 pub(crate) fn update_changed_unit<T: Tables>(
     draft: &mut Draft<'_, T>,
     old_unit: &Unit,
     unit: &Unit,
     rules: &Rules,
-    sheet: SheetRow,
+    status: StatusRow,
     figures: Option<&Worksheet>,
 ) -> Result<(), ApplyError> {
-    let old_sheet = rows::sheet(draft, &unit.id)?;
-    let (is_same_head, old_figures) = old_figures(draft, &old_sheet, &sheet)?;
+    let old_status = rows::status(draft, &unit.id)?;
+    let (is_same_head, old_figures) = old_figures(draft, &old_status, &status)?;
     let stored_figures;
-    let figures = match (&sheet.head, figures) {
+    let figures = match (&status.head, figures) {
         (None, _) => None,
         (Some(_), Some(figures)) => Some(figures),
         (Some(head), None) => {
-            stored_figures = rows::figures_of(draft, head)?;
+            stored_figures = rows::head_figures(draft, head)?;
             Some(&stored_figures)
         }
     };
     let hashes = |figures| CountHashes::new(rules.of_unit(unit), figures);
     let (new_hashes, old_hashes) = (figures.map(hashes), old_figures.as_ref().map(hashes));
     if !is_same_head {
-        let new_rows = new_hashes.as_ref().zip(sheet.head().map(|head| head.index));
+        let new_rows = new_hashes
+            .as_ref()
+            .zip(status.head().map(|head| head.index));
         replace_hashes(draft, &unit.id, old_hashes.as_ref(), new_rows);
     }
 
     let hash = new_hashes.and_then(|it| it.all);
     let duplicates = count_hashes::duplicates(draft, &unit.id, hash)?;
-    let new_sheet = reassess(draft, unit, rules, sheet, figures, &duplicates)?;
-    let [before, after] = [&old_sheet, &new_sheet].map(UnitState::from_sheet);
-    draft.put(rows::SHEETS, &unit.id, new_sheet);
+    let new_status = reassess(draft, unit, rules, status, figures, &duplicates)?;
+    let [before, after] = [&old_status, &new_status].map(UnitState::from_status);
+    draft.put(rows::STATUSES, &unit.id, new_status);
     draft.set_states(&unit.id, before, after);
     update_counts(draft, before.standing, after.standing)?;
     let old_figures = if is_same_head {
@@ -93,13 +95,13 @@ pub(crate) fn update_changed_unit<T: Tables>(
 /// Whether the head stays the same, and the old head's figures if it does not.
 fn old_figures<T: Tables>(
     tables: &T,
-    old_sheet: &SheetRow,
-    new_sheet: &SheetRow,
+    old_status: &StatusRow,
+    new_status: &StatusRow,
 ) -> Result<(bool, Option<Worksheet>), Fault> {
-    match &old_sheet.head {
-        _ if old_sheet.head() == new_sheet.head() => Ok((true, None)),
+    match &old_status.head {
+        _ if old_status.head() == new_status.head() => Ok((true, None)),
         None => Ok((false, None)),
-        Some(head) => Ok((false, Some(rows::figures_of(tables, head)?))),
+        Some(head) => Ok((false, Some(rows::head_figures(tables, head)?))),
     }
 }
 
@@ -128,36 +130,36 @@ fn update_duplicates<T: Tables>(
     duplicates: Vec<(UnitId, LeafIndex)>,
 ) -> Result<(), ApplyError> {
     for (duplicate, _) in duplicates {
-        let sheet = rows::sheet(draft, &duplicate)?;
+        let status = rows::status(draft, &duplicate)?;
         let other_units = count_hashes::duplicates(draft, &duplicate, hash)?;
-        let is_open = sheet.held_for.contains(&FindingCode::DuplicateRow);
+        let is_open = status.open_codes.contains(&FindingCode::DuplicateRow);
         let is_unchanged = is_open != other_units.is_empty();
-        if is_unchanged && sheet.settled_by(FindingCode::DuplicateRow).is_none() {
+        if is_unchanged && status.settled_by(FindingCode::DuplicateRow).is_none() {
             continue;
         }
         if let Some(unit) = rows::UNITS.get(draft, &duplicate)? {
             draft.add_event(&duplicate, UnitEvent::Compared);
             // Its head stays the same, so this does not recurse further.
-            update(draft, &unit, rules, sheet, None)?;
+            update_unit(draft, &unit, rules, status, None)?;
         }
     }
     Ok(())
 }
 
-/// The sheet with its review reasons, second entries and accepting review recomputed.
+/// The status with its review reasons, second entries and accepting review recomputed.
 fn reassess<T: Tables>(
     draft: &mut Draft<'_, T>,
     unit: &Unit,
     rules: &Rules,
-    mut sheet: SheetRow,
+    mut status: StatusRow,
     figures: Option<&Worksheet>,
     duplicates: &[(UnitId, LeafIndex)],
-) -> Result<SheetRow, Fault> {
-    sheet.held_for = Vec::new();
-    sheet.confirmations = Vec::new();
-    sheet.accepted_by = None;
-    let (Some(head), Some(worksheet)) = (&sheet.head, figures) else {
-        return Ok(sheet);
+) -> Result<StatusRow, Fault> {
+    status.open_codes = Vec::new();
+    status.confirmations = Vec::new();
+    status.accepted_by = None;
+    let (Some(head), Some(worksheet)) = (&status.head, figures) else {
+        return Ok(status);
     };
     let mut reasons = ReviewReasons::default();
     let head_index = head.head.index;
@@ -166,7 +168,7 @@ fn reassess<T: Tables>(
             reasons.raise(finding.code, head_index);
         }
     }
-    if !added_groups::missed_groups(draft, unit, rules, worksheet)?.is_empty() {
+    if !added_groups::missing_added_groups(draft, unit, rules, worksheet)?.is_empty() {
         reasons.raise(FindingCode::MissingGroup, head_index);
     }
     for (_, duplicate) in duplicates {
@@ -177,10 +179,10 @@ fn reassess<T: Tables>(
     if let Some(leaf) = second_entry::last_theft_revocation(draft, head_keys)? {
         reasons.raise(FindingCode::KeyDoubted, leaf);
     }
-    if let Some(leaf) = sheet.asked_by {
+    if let Some(leaf) = status.asked_by {
         reasons.raise(FindingCode::Asked, leaf);
     }
-    if let Some(leaf) = sheet.held_by {
+    if let Some(leaf) = status.held_by {
         reasons.raise(FindingCode::HeldByReview, leaf);
     }
     let mut comparison = Comparison {
@@ -194,10 +196,10 @@ fn reassess<T: Tables>(
     comparison.compare_attests(draft, rules)?;
     let (mut reasons, mut confirmations) = (comparison.reasons, comparison.confirmations);
     confirmations.sort_unstable();
-    sheet.confirmations = confirmations;
+    status.confirmations = confirmations;
 
     let mut settlements = BTreeMap::new();
-    for (code, leaf) in &sheet.settled {
+    for (code, leaf) in &status.settlements {
         // A settlement signed with a stolen key does not count, and a reviewer must look at it.
         let signers = second_entry::signers_of_leaf(draft, *leaf)?;
         match second_entry::last_theft_revocation(draft, &signers)? {
@@ -207,9 +209,9 @@ fn reassess<T: Tables>(
             }
         }
     }
-    sheet.accepted_by = settlements.values().copied().max();
-    sheet.held_for = reasons.into_open_codes(&settlements);
-    Ok(sheet)
+    status.accepted_by = settlements.values().copied().max();
+    status.open_codes = reasons.into_open_codes(&settlements);
+    Ok(status)
 }
 
 /// Reasons for a review, each with the last leaf that raised it.
@@ -244,10 +246,10 @@ impl Comparison<'_> {
     fn compare_rivals<T: Tables>(&mut self, draft: &mut Draft<'_, T>) -> Result<(), Fault> {
         for (index, mut rival) in rows::rivals(draft, &self.unit.id)? {
             if rival.standing == RivalStanding::Agrees
-                && !second_entry::same_cells(&rows::worksheet_of(draft, index)?, self.worksheet)
+                && !second_entry::same_cells(&rows::leaf_figures(draft, index)?, self.worksheet)
             {
                 rival.standing = RivalStanding::Differs;
-                let key = (OtherRecords::Rivals(self.unit.id.clone()), index);
+                let key = (RecordSet::Rivals(self.unit.id.clone()), index);
                 draft.put(rows::RIVALS, &key, rival.clone());
             }
             match rival.standing {
@@ -314,7 +316,7 @@ fn update_counts<T: Tables>(
 }
 
 /// Updates the count of disputed units when a unit gets its first open dispute or loses its last.
-pub(crate) fn count_disputed<T: Tables>(
+pub(crate) fn adjust_disputed_count<T: Tables>(
     draft: &mut Draft<'_, T>,
     adjust: impl Fn(u64) -> Option<u64>,
 ) -> Result<(), Fault> {

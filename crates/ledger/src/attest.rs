@@ -13,7 +13,7 @@ use crate::outcome::Outcome;
 use crate::override_limits;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, AttestRow, MAX_RIVALS};
-use crate::stray;
+use crate::stray_notes;
 use crate::tables::Tables;
 
 /// Records an attestation. It replaces an older one of the same signer.
@@ -25,15 +25,15 @@ pub(crate) fn record<T: Tables>(
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     let mut cells = attest.figures.worksheet.cells().iter();
     let has_votes = cells.any(|(_, number)| *number > Some(0));
-    let unit = stray::counted_unit(draft, &rules, &attest.unit, has_votes)?;
+    let unit = stray_notes::counted_unit(draft, &rules, &attest.unit, has_votes)?;
     if unit.is_none() {
-        stray::check_limit(draft, act, &attest.unit)?;
+        stray_notes::check_limit(draft, act, &attest.unit)?;
     } else if rules.has_safeguards() {
         check_entry_limit(draft, act, attest)?;
     }
     added_groups::check_cells(draft, &rules, &attest.unit, &attest.figures.worksheet)?;
     let Some(unit) = unit else {
-        return stray::record(draft, act, &attest.unit);
+        return stray_notes::record(draft, act, &attest.unit);
     };
 
     let leaf = draft.append_note(act)?;
@@ -45,8 +45,8 @@ pub(crate) fn record<T: Tables>(
         draft.put(rows::ATTESTS, &(unit.id.clone(), signer.key.clone()), row);
     }
     draft.add_event(&unit.id, UnitEvent::Attested);
-    let sheet = rows::sheet(draft, &unit.id)?;
-    assess::update(draft, &unit, &rules, sheet, None)?;
+    let status = rows::status(draft, &unit.id)?;
+    assess::update_unit(draft, &unit, &rules, status, None)?;
     draft.finish_act(act, leaf)
 }
 

@@ -13,13 +13,13 @@ use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::Channel;
 
-use crate::certified;
+use crate::certification;
 use crate::rows::{self, UnitChange};
 use crate::tables::{Fault, Tables};
 
 /// The newest barrier for this act.
 pub(crate) fn newest<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
-    let certification = || Ok(certified::newest(tables)?.map(|(leaf, ..)| leaf));
+    let certification = || Ok(certification::newest(tables)?.map(|(leaf, ..)| leaf));
     match act {
         Leaf::Review(_)
         | Leaf::Answer(_)

@@ -9,7 +9,7 @@
 //! list     length u32 big-endian, then the items
 //! line     the rest of the row: UTF-8 without a length
 //! ```
-//! [`coded!`] declares the encoding of a type: a struct is its fields in that order, an enum is a small number and
+//! [`impl_codec!`] declares the encoding of a type: a struct is its fields in that order, an enum is a small number and
 //! the fields of its variant. `rows/row_key.rs` encodes keys.
 
 mod values;
@@ -22,7 +22,7 @@ pub(crate) use values::RawBytes;
 pub(crate) type DecodeError = &'static str;
 
 /// A value that can be part of a row.
-pub(crate) trait Coded: Sized {
+pub(crate) trait Codec: Sized {
     fn write(&self, writer: &mut Writer);
 
     fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError>;
@@ -41,9 +41,9 @@ pub(crate) trait Coded: Sized {
 }
 
 /// Declares the encoding of a struct or an enum. The numbers of variants never change.
-macro_rules! coded {
+macro_rules! impl_codec {
     (struct $type:ident { $($field:ident),+ $(,)? }) => {
-        impl $crate::codec::Coded for $type {
+        impl $crate::codec::Codec for $type {
             fn write(&self, writer: &mut $crate::codec::Writer) {
                 $(self.$field.write(writer);)+
             }
@@ -51,7 +51,7 @@ macro_rules! coded {
             fn read(
                 reader: &mut $crate::codec::Reader<'_>,
             ) -> Result<Self, $crate::codec::DecodeError> {
-                $(let $field = $crate::codec::Coded::read(reader)?;)+
+                $(let $field = $crate::codec::Codec::read(reader)?;)+
                 Ok(Self { $($field),+ })
             }
         }
@@ -59,7 +59,7 @@ macro_rules! coded {
     (enum $type:ident {
         $($number:literal => $variant:ident $(($inner:ident))? $({ $($field:ident),+ })?),+ $(,)?
     }) => {
-        impl $crate::codec::Coded for $type {
+        impl $crate::codec::Codec for $type {
             fn write(&self, writer: &mut $crate::codec::Writer) {
                 match self {
                     $(Self::$variant $(($inner))? $({ $($field),+ })? => {
@@ -75,8 +75,8 @@ macro_rules! coded {
             ) -> Result<Self, $crate::codec::DecodeError> {
                 match reader.byte()? {
                     $($number => {
-                        $(let $inner = $crate::codec::Coded::read(reader)?;)?
-                        $($(let $field = $crate::codec::Coded::read(reader)?;)+)?
+                        $(let $inner = $crate::codec::Codec::read(reader)?;)?
+                        $($(let $field = $crate::codec::Codec::read(reader)?;)+)?
                         Ok(Self::$variant $(($inner))? $({ $($field),+ })?)
                     })+
                     _ => Err("an unknown enum variant"),
@@ -85,7 +85,7 @@ macro_rules! coded {
         }
     };
 }
-pub(crate) use coded;
+pub(crate) use impl_codec;
 
 /// The initial capacity in bytes. It is enough for most rows; a longer one grows.
 const ROW_CAPACITY: usize = 96;

@@ -50,7 +50,7 @@ pub(crate) fn dispute<T: Tables>(
     };
     draft.put(rows::DISPUTES, &(unit.clone(), leaf.index), row);
     if disputes.iter().all(|(_, row)| row.answer.is_some()) {
-        assess::count_disputed(draft, |count| count.checked_add(1))?;
+        assess::adjust_disputed_count(draft, |count| count.checked_add(1))?;
     }
     draft.add_event(unit, UnitEvent::Disputed);
     draft.finish_act(act, leaf)
@@ -81,7 +81,7 @@ pub(crate) fn answer<T: Tables>(
     draft.put(rows::DISPUTES, &key, row);
     let disputes = rows::DISPUTES.with_prefix(draft, unit)?;
     if disputes.iter().all(|(_, row)| row.answer.is_some()) {
-        assess::count_disputed(draft, |count| count.checked_sub(1))?;
+        assess::adjust_disputed_count(draft, |count| count.checked_sub(1))?;
     }
     draft.add_event(unit, UnitEvent::Answered);
     draft.seal_leaf(leaf.index)?;

@@ -16,25 +16,25 @@ use crate::overlay::Overlay;
 use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, NamedRow, RowKey, TypedTable};
 use crate::tables::{Fault, Table, Tables, corrupt};
-use crate::value::{Cacheable, Value};
+use crate::value::{CacheableRow, Value};
 
 /// The overlay of one command. Its unsealed rows are those written since the last leaf was sealed; the next digest
 /// covers them.
 pub(crate) type Draft<'a, T> = Overlay<'a, T>;
 
 impl<T: Tables> Draft<'_, T> {
-    pub(crate) fn put<K: RowKey, V: Cacheable>(
+    pub(crate) fn put<K: RowKey, V: CacheableRow>(
         &mut self,
         table: TypedTable<K, V>,
         key: &K,
         row: V,
     ) {
-        let row = table.value(row);
+        let row = table.encode(row);
         self.set_row(table.table, key.to_key(), Some(row));
     }
 
     /// Writes a named row.
-    pub(crate) fn set<V: Cacheable>(&mut self, named_row: NamedRow<V>, row: V) {
+    pub(crate) fn set<V: CacheableRow>(&mut self, named_row: NamedRow<V>, row: V) {
         let key = named_row.name.as_bytes().to_vec();
         self.set_row(named_row.table, key, Some(Value::encode(row)));
     }
@@ -119,7 +119,7 @@ impl<T: Tables> Draft<'_, T> {
             self.put(rows::TRAILS, &(scope, index), ());
         }
         let changes =
-            unit_changes.changes(|unit| Ok(UnitState::from_sheet(&rows::sheet(self, unit)?)))?;
+            unit_changes.changes(|unit| Ok(UnitState::from_status(&rows::status(self, unit)?)))?;
         if !changes.is_empty() {
             self.put(rows::UNIT_CHANGES, &index, changes);
         }
@@ -141,7 +141,7 @@ impl<T: Tables> Draft<'_, T> {
     }
 
     /// Ends a command: the rows written to the side state enter the side digest.
-    pub(crate) fn seal_side(&mut self) -> Result<(), Fault> {
+    pub(crate) fn seal_side_state(&mut self) -> Result<(), Fault> {
         if self.unsealed_rows().next().is_none() {
             return Ok(());
         }

@@ -9,7 +9,7 @@ use crate::rows::{self, GateRow};
 use crate::tables::{Fault, Tables};
 
 /// When the figures are expected, while the embargo lasts.
-pub(crate) fn in_force<T: Tables>(tables: &T) -> Result<Option<LocalTime>, Fault> {
+pub(crate) fn expected_end<T: Tables>(tables: &T) -> Result<Option<LocalTime>, Fault> {
     let rules = rows::rules(tables)?;
     let Some(release_time) = rules.as_deref().and_then(Rules::embargo) else {
         return Ok(None);
@@ -21,10 +21,7 @@ pub(crate) fn in_force<T: Tables>(tables: &T) -> Result<Option<LocalTime>, Fault
 
 /// The refusal of a leaf that names a reader in an election without an embargo. Earlier releases cannot parse the role,
 /// so no node may record anything about such a note.
-pub(crate) fn misplaced_reader<T: Tables>(
-    tables: &T,
-    leaf: &Leaf,
-) -> Result<Option<Refusal>, Fault> {
+pub(crate) fn reader_refusal<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Option<Refusal>, Fault> {
     let manifest = leaf.manifest();
     let listed_key = manifest.and_then(|it| it.keys_of(Role::Reader).next());
     let enrols_reader =

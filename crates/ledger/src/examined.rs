@@ -22,7 +22,7 @@ use crate::tables::{Tables, parse_cached};
 #[derive(Debug)]
 pub struct Examined {
     hash: LeafHash,
-    content: Result<Box<ParsedNote>, Unreadable>,
+    content: Result<Box<ParsedNote>, UnreadableNote>,
 }
 
 /// A note of a known type, and the known keys whose signatures of it verify.
@@ -41,7 +41,7 @@ pub(crate) struct ParsedNote {
 
 /// Bytes that are not a note of any type: step 1 of the order of refusals.
 #[derive(Debug)]
-pub(crate) struct Unreadable {
+pub(crate) struct UnreadableNote {
     bytes: Vec<u8>,
     pub(crate) refusal: Refusal,
 }
@@ -76,7 +76,7 @@ impl Examined {
                 known_keys: known_keys.clone(),
                 note,
             })),
-            Err(refusal) => Err(Unreadable {
+            Err(refusal) => Err(UnreadableNote {
                 bytes: bytes.to_vec(),
                 refusal,
             }),
@@ -97,11 +97,11 @@ impl Examined {
         }
     }
 
-    pub(crate) const fn content(&self) -> &Result<Box<ParsedNote>, Unreadable> {
+    pub(crate) const fn content(&self) -> &Result<Box<ParsedNote>, UnreadableNote> {
         &self.content
     }
 
-    pub(crate) fn into_content(self) -> Result<Box<ParsedNote>, Unreadable> {
+    pub(crate) fn into_content(self) -> Result<Box<ParsedNote>, UnreadableNote> {
         self.content
     }
 }

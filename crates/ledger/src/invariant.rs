@@ -54,7 +54,7 @@ pub fn check<T: Tables>(tables: &T) -> Result<(), Broken> {
     check_tree(tables, &leaves)?;
     check_heads(tables)?;
     let files = read_files(tables)?;
-    check_same_rows(tables, &replay::replay_trusting(&leaves, &files)?)
+    check_same_rows(tables, &replay::replay_unverified(&leaves, &files)?)
 }
 
 /// Checks what a node publishes and what it signs next: the results match the heads, every head and its figures are in
@@ -71,8 +71,8 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
     if view.root_of_nodes(size)? != root {
         return Err(violation(Table::Node, "the root does not match the nodes"));
     }
-    let sheets = rows::SHEETS.all(tables)?.into_iter();
-    let heads = sheets.filter_map(|(_, sheet)| sheet.head);
+    let statuses = rows::STATUSES.all(tables)?.into_iter();
+    let heads = statuses.filter_map(|(_, status)| status.head);
     // For most heads the two are the same leaf.
     let leaves: BTreeSet<_> = heads
         .flat_map(|head| [head.head.index, head.figures])
@@ -146,9 +146,9 @@ fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Broken> {
 
 /// Checks that each head is a record of its unit, and that counts and sums match the heads.
 fn check_heads<T: Tables>(tables: &T) -> Result<(), Broken> {
-    let sheets = rows::SHEETS.all(tables)?;
+    let statuses = rows::STATUSES.all(tables)?;
     let Some(roster) = View::new(tables).roster()? else {
-        if sheets.is_empty() {
+        if statuses.is_empty() {
             return Ok(());
         }
         let what = "there are reports before the first manifest";
@@ -156,11 +156,11 @@ fn check_heads<T: Tables>(tables: &T) -> Result<(), Broken> {
     };
     let mut counted_heads = Vec::new();
     let mut counts = Counts::default();
-    for (id, sheet) in sheets {
+    for (id, status) in statuses {
         counts = counts
-            .plus_unit(sheet.standing())
+            .plus_unit(status.standing())
             .ok_or_else(|| violation(Table::Meta, "more reports than can be counted"))?;
-        let Some(row) = &sheet.head else {
+        let Some(row) = &status.head else {
             continue;
         };
         // A closed or merged unit may have records, but no head.
@@ -174,8 +174,8 @@ fn check_heads<T: Tables>(tables: &T) -> Result<(), Broken> {
             let what = "a head's hash does not match its leaf";
             return Err(violation(Table::UnitSheet, what));
         }
-        let worksheet = figures_of(tables, &id, row)?;
-        counted_heads.push((unit, worksheet, sheet.standing()));
+        let worksheet = checked_figures(tables, &id, row)?;
+        counted_heads.push((unit, worksheet, status.standing()));
     }
     let disputes = rows::DISPUTES.all(tables)?.into_iter();
     let open_disputes = disputes.filter(|(_, dispute)| dispute.answer.is_none());
@@ -232,7 +232,7 @@ fn check_contest_sums<T: Tables>(
                     .map_err(|_| violation(Table::CountyTotal, "the heads cannot be added up"))?;
             }
         }
-        if totals::read(tables, (contest, basis))? != sums {
+        if totals::read_sums(tables, (contest, basis))? != sums {
             let what = "the sums do not match the heads";
             return Err(violation(Table::CountyTotal, what));
         }
@@ -257,7 +257,11 @@ fn check_contest_sums<T: Tables>(
 }
 
 /// The figures of a head. Checks that they come from the leaf that the head's origin requires.
-fn figures_of<T: Tables>(tables: &T, unit: &UnitId, row: &HeadRow) -> Result<Worksheet, Broken> {
+fn checked_figures<T: Tables>(
+    tables: &T,
+    unit: &UnitId,
+    row: &HeadRow,
+) -> Result<Worksheet, Broken> {
     let is_for_unit = |leaf: &Leaf| leaf.unit() == Some(unit);
     let head = rows::parsed_leaf(tables, row.head.index)?;
     let is_valid = is_for_unit(&head)
@@ -279,7 +283,7 @@ fn figures_of<T: Tables>(tables: &T, unit: &UnitId, row: &HeadRow) -> Result<Wor
         let what = "a head does not match its leaf";
         return Err(violation(Table::UnitSheet, what));
     }
-    Ok(rows::figures_of(tables, row)?)
+    Ok(rows::head_figures(tables, row)?)
 }
 
 /// Whether every table derived from leaves has the same rows as the replayed one.

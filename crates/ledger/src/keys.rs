@@ -12,7 +12,7 @@ use crate::assess;
 use crate::draft::Draft;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
-use crate::person;
+use crate::person_keys;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, GrantState, KeyRow, Revocation, Signer, Usage};
 use crate::tables::{Fault, Tables};
@@ -43,7 +43,7 @@ pub(crate) fn enrol<T: Tables>(
         let what = "the key has another place already".to_string();
         return Err(Refusal::Malformed { line, what }.into());
     }
-    person::check_enrolment(draft, enrol)?;
+    person_keys::check_enrolment(draft, enrol)?;
     let old_key = match &enrol.replaces {
         Some(reference) => Some(replaced_key(draft, reference, &place)?),
         None => None,
@@ -87,9 +87,9 @@ pub(crate) fn revoke<T: Tables>(
     let leaf = draft.append_note(act)?;
     // A key once in doubt stays in doubt.
     row.revoked = Some(match (row.revoked, revoke.earlier) {
-        (Some(Revocation::Doubted(leaf)), _) => Revocation::Doubted(leaf),
-        (Some(Revocation::Trusted) | None, Earlier::Doubt) => Revocation::Doubted(leaf.index),
-        (Some(Revocation::Trusted) | None, Earlier::Stand) => Revocation::Trusted,
+        (Some(Revocation::Stolen(leaf)), _) => Revocation::Stolen(leaf),
+        (Some(Revocation::NotStolen) | None, Earlier::Doubt) => Revocation::Stolen(leaf.index),
+        (Some(Revocation::NotStolen) | None, Earlier::Stand) => Revocation::NotStolen,
     });
     draft.put(rows::KEYS, key, row.clone());
     for grant in &row.grants {
@@ -102,8 +102,8 @@ pub(crate) fn revoke<T: Tables>(
         for id in units_signed_by(draft, key)? {
             if let Some(unit) = rows::UNITS.get(draft, &id)? {
                 draft.add_event(&id, UnitEvent::Doubted);
-                let sheet = rows::sheet(draft, &id)?;
-                assess::update(draft, &unit, &rules, sheet, None)?;
+                let status = rows::status(draft, &id)?;
+                assess::update_unit(draft, &unit, &rules, status, None)?;
             }
         }
     }
@@ -146,7 +146,7 @@ pub(crate) fn is_suspended<T: Tables>(
     let Some(slot) = signer.slot else {
         return Ok(false);
     };
-    let row = rows::KEYS.shared(tables, &signer.key)?;
+    let row = rows::KEYS.get_shared(tables, &signer.key)?;
     Ok(row.is_some_and(|row| row.is_suspended(&slot_place(unit, slot))))
 }
 
@@ -220,17 +220,17 @@ fn has_other_identity<T: Tables>(
     key: &VerifierKey,
     place: &Place,
 ) -> Result<bool, Fault> {
-    let public_key = public_part(&key.to_string()).map(ToString::to_string);
+    let public_key = public_key_text(&key.to_string()).map(ToString::to_string);
     let name = KeyReference::from(key);
     let keys = rows::KEYS.all(tables)?;
     Ok(keys.iter().any(|(other, row)| {
-        public_part(&row.vkey.text) == public_key.as_deref()
+        public_key_text(&row.vkey.text) == public_key.as_deref()
             && (*other != name || row.grants.iter().any(|grant| grant.place != *place))
     }))
 }
 
 /// The type and public key in a key's text: the part after its name and id.
-pub(crate) fn public_part(vkey: &str) -> Option<&str> {
+pub(crate) fn public_key_text(vkey: &str) -> Option<&str> {
     vkey.splitn(3, '+').nth(2)
 }
 

@@ -10,7 +10,7 @@
 //!   act   a signed note, or a manifest with its files
 //!   1     intake     parse, known text, election, unit, signers, signatures, id
 //!   2     one file for each type of note: first its refusals, then its changes.
-//!         `head` replaces a unit's head; `assess` then recomputes the unit's standing, counts and sums
+//!         `head_change` replaces a unit's head; `assess` then recomputes the unit's standing, counts and sums
 //!   3     sealing the leaf: all rows that it changed enter the leaf digest under its index,
 //!         the changed units and their trails included
 //!   4     time and refused notes have no leaf; they enter the side digest
@@ -46,7 +46,7 @@ mod apply_error;
 mod assess;
 mod attest;
 mod barriers;
-mod certified;
+mod certification;
 mod changes;
 mod close;
 mod codec;
@@ -56,8 +56,7 @@ mod dispute;
 mod draft;
 mod embargo;
 mod examined;
-mod gates;
-mod head;
+mod head_change;
 mod intake;
 mod invariant;
 mod keys;
@@ -67,9 +66,10 @@ mod outcome;
 mod outcome_codec;
 mod overlay;
 mod override_limits;
-mod person;
+mod person_keys;
 mod preview;
 mod publish;
+mod publish_gates;
 mod recount;
 mod replay;
 mod replay_cache;
@@ -78,10 +78,10 @@ mod roster;
 mod rows;
 mod rule_level;
 mod second_entry;
-mod side;
+mod side_state;
 mod signers;
 mod staleness;
-mod stray;
+mod stray_notes;
 mod submit;
 mod tables;
 mod totals;
@@ -105,7 +105,7 @@ pub use rows::{
     CountKind, Counts, HeadOrigin, MAX_RIVALS, Release, RivalStanding, Signer, UnitChange,
 };
 pub use rule_level::{RuleChange, RuleLevel, premature};
-pub use side::{KEPT_A_KEY, raise_rule_level};
+pub use side_state::{KEPT_A_KEY, raise_rule_level};
 pub use tables::{Fault, Origin, Table, Tables, Visit, read_rules};
 pub use totals::HeldUnits;
 pub use value::{Shared, Value};

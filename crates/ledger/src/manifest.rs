@@ -18,7 +18,7 @@ use receipt::{Effect, Manifest, NodeLine, PersonKey, Policy};
 use crate::apply_error::ApplyError;
 use crate::codec::RawBytes;
 use crate::draft::Draft;
-use crate::embargo::misplaced_reader;
+use crate::embargo::reader_refusal;
 use crate::examined::KnownKeys;
 use crate::intake::AuthenticAct;
 use crate::keys;
@@ -55,7 +55,7 @@ pub(crate) fn put_in_force<T: Tables>(
         draft.put(rows::FILES, &hash, RawBytes(bytes));
     }
     // Intake cannot check version 1, which brings the rules.
-    if let Some(refusal) = misplaced_reader(draft, &act.leaf)? {
+    if let Some(refusal) = reader_refusal(draft, &act.leaf)? {
         return Err(refusal.into());
     }
     draft.set(rows::VERSION, manifest.version);
@@ -367,7 +367,7 @@ fn change_keys<T: Tables>(
     for (key, place) in new_set.difference(&old_set) {
         let name = KeyReference::from(key);
         let vkey = key.to_string();
-        let names_of_key = keys::public_part(&vkey).and_then(|public| names.get(public));
+        let names_of_key = keys::public_key_text(&vkey).and_then(|public| names.get(public));
         if let Some(other) = names_of_key.into_iter().flatten().find(|it| **it != name) {
             let (name, other) = (&name.name, &other.name);
             let what = format!("the key of `{name}` is known as that of `{other}`");
@@ -384,7 +384,7 @@ fn names_of_keys<T: Tables>(tables: &T) -> Result<BTreeMap<String, Vec<KeyRefere
     let mut names: BTreeMap<String, Vec<KeyReference>> = BTreeMap::new();
     for (name, row) in rows::KEYS.all(tables)? {
         let is_ended = row.revoked.is_none() && !row.is_in_force();
-        if let Some(public) = keys::public_part(&row.vkey.text).filter(|_| !is_ended) {
+        if let Some(public) = keys::public_key_text(&row.vkey.text).filter(|_| !is_ended) {
             names.entry(public.to_string()).or_default().push(name);
         }
     }

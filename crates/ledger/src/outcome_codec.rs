@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 
 use caucus::{ReadValue, Refusal, WriteValue};
 
-use crate::codec::{Coded, DecodeError, Reader, Writer};
+use crate::codec::{Codec, DecodeError, Reader, Writer};
 use crate::outcome::{Effect, Head, LeafRef, Outcome};
 
 /// Which head follows the leaf.
@@ -67,8 +67,8 @@ impl Outcome {
             let number = reader.byte()?;
             if number == REFUSED_KIND {
                 return Ok(Self::Refused {
-                    refusal: Coded::read(reader)?,
-                    head: Coded::read(reader)?,
+                    refusal: Codec::read(reader)?,
+                    head: Codec::read(reader)?,
                 });
             }
             let mut effects = Effect::ALL.into_iter();
@@ -79,7 +79,7 @@ impl Outcome {
                 leaf: LeafRef::read(reader)?,
                 head: match wire_form(effect).1 {
                     HeadForm::Head => Some(Head::read(reader)?),
-                    HeadForm::Optional => Coded::read(reader)?,
+                    HeadForm::Optional => Codec::read(reader)?,
                     HeadForm::None => None,
                 },
             })
@@ -87,7 +87,7 @@ impl Outcome {
     }
 }
 
-impl Coded for Refusal {
+impl Codec for Refusal {
     fn write(&self, writer: &mut Writer) {
         let mut codes = Self::ALL_CODES.iter();
         let position = codes.position(|code| *code == self.code());
@@ -103,13 +103,13 @@ impl Coded for Refusal {
     }
 }
 
-impl<V: Coded> WriteValue<V> for Writer {
+impl<V: Codec> WriteValue<V> for Writer {
     fn write_value(&mut self, value: &V) {
         value.write(self);
     }
 }
 
-impl<V: Coded> ReadValue<V> for Reader<'_> {
+impl<V: Codec> ReadValue<V> for Reader<'_> {
     fn read_value(&mut self) -> Result<V, DecodeError> {
         V::read(self)
     }

@@ -7,7 +7,7 @@ use receipt::Leaf;
 use receipt::leaf::{Channel, Decision, KeyReference, Review};
 
 use crate::apply_error::ApplyError;
-use crate::person::is_same_person;
+use crate::person_keys::is_same_person;
 use crate::rows::{self, MAX_RIVALS};
 use crate::rule_level::RuleLevel;
 use crate::second_entry::{attested_figures, differs_from, signers_of_leaf};
@@ -20,7 +20,7 @@ pub(crate) fn check_operator<T: Tables>(
     unit: &UnitId,
     key: &KeyReference,
 ) -> Result<(), ApplyError> {
-    if !RuleLevel::OTHERS_WORK.applies_with_safeguards(tables)? {
+    if !RuleLevel::OVERRIDE_LIMITS.applies_with_safeguards(tables)? {
         return Ok(());
     }
     let is_operator = |signer: &KeyReference| is_same_person(signer, key);
@@ -33,10 +33,10 @@ pub(crate) fn check_operator<T: Tables>(
             paper_entry = paper_entry.max((entry.channel == Channel::Paper).then_some(index));
         }
     }
-    let differs = match (paper_entry, rows::sheet(tables, unit)?.head) {
+    let differs = match (paper_entry, rows::status(tables, unit)?.head) {
         (Some(paper_entry), Some(head)) => differs_from(
             &attested_figures(tables, paper_entry)?,
-            &rows::figures_of(tables, &head)?,
+            &rows::head_figures(tables, &head)?,
         ),
         (None, _) | (_, None) => false,
     };
@@ -53,7 +53,7 @@ pub(crate) fn may_overturn_two_people<T: Tables>(
     review: &Review,
 ) -> Result<bool, Fault> {
     let decides = matches!(review.decision, Decision::Accept | Decision::Take(_));
-    if !decides || !RuleLevel::OTHERS_WORK.applies_with_safeguards(tables)? {
+    if !decides || !RuleLevel::OVERRIDE_LIMITS.applies_with_safeguards(tables)? {
         return Ok(false);
     }
     let mut people: Vec<KeyReference> = Vec::new();

@@ -59,7 +59,7 @@ pub fn as_if_each_decided<'a, 's, T: Tables>(
     let next_index = rows::next_index(&draft)?;
     for scope in scopes {
         let old_row = rows::GATES.get(&draft, scope)?;
-        let row = GateRow::following(old_row, release, next_index);
+        let row = GateRow::after_act(old_row, release, next_index);
         draft.put(rows::GATES, scope, row);
     }
     Ok(draft)

@@ -8,15 +8,15 @@ use crate::apply_error::ApplyError;
 use crate::close;
 use crate::draft::Draft;
 use crate::embargo;
-use crate::gates;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
+use crate::publish_gates;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, GateRow, Release};
 use crate::tables::Tables;
 
 /// Sets a gate and derives the totals.
-pub(crate) fn set<T: Tables>(
+pub(crate) fn set_gate<T: Tables>(
     draft: &mut Draft<'_, T>,
     act: &AuthenticAct,
     gate: &Gate,
@@ -29,21 +29,24 @@ pub(crate) fn set<T: Tables>(
             if !rows::COUNTIES.has(draft, county)? {
                 return Err(Refusal::UnknownTarget.into());
             }
-            gates::county_gate(draft, county)?
+            publish_gates::county_gate(draft, county)?
         }
         // Figures of a closed or merged unit are never shown, but its gate can still be set.
         Scope::Unit(id) => match rows::UNITS.get(draft, id)? {
-            Some(unit) => gates::unit_gate(draft, &unit)?,
+            Some(unit) => publish_gates::unit_gate(draft, &unit)?,
             None => rows::GATES.get(draft, &Scope::All)?,
         },
     };
 
     // After a partial release, every answer would need a check of what can be subtracted from it.
-    if release == Release::Released && *scope != Scope::All && embargo::in_force(draft)?.is_some() {
+    if release == Release::Released
+        && *scope != Scope::All
+        && embargo::expected_end(draft)?.is_some()
+    {
         return Err(Refusal::Embargoed.into());
     }
     let leaf = draft.append_note(act)?;
-    let row = GateRow::following(old_gate, release, leaf.index);
+    let row = GateRow::after_act(old_gate, release, leaf.index);
     draft.put(rows::GATES, scope, row);
     let event = match release {
         Release::Released => UnitEvent::Released,

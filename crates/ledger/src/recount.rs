@@ -9,12 +9,12 @@ use receipt::leaf::{Answered, CountAgain};
 
 use crate::apply_error::ApplyError;
 use crate::draft::Draft;
-use crate::head::{HeadChange, ReviewedRivals};
+use crate::head_change::{HeadChange, ReviewedRivals};
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, CountKind, HeadOrigin, HeadRow, RecountRow};
-use crate::stray;
+use crate::stray_notes;
 use crate::tables::Tables;
 
 /// Records a recanvass or recount. The unit needs no head: a unit without a report gets its head here if the count is
@@ -27,18 +27,18 @@ pub(crate) fn record<T: Tables>(
 ) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     let has_votes = !count.figures.worksheet.is_zero();
-    let unit = stray::counted_unit(draft, &rules, &count.unit, has_votes)?;
+    let unit = stray_notes::counted_unit(draft, &rules, &count.unit, has_votes)?;
     if unit.is_none() {
-        stray::check_limit(draft, act, &count.unit)?;
+        stray_notes::check_limit(draft, act, &count.unit)?;
     }
     let unit_rules = rows::unit_rules(draft, &rules, &count.unit)?;
     if !count.figures.worksheet.lists_cells_of(unit_rules) {
         return Err(Refusal::WrongGroups.into());
     }
     let Some(unit) = unit else {
-        return stray::record(draft, act, &count.unit);
+        return stray_notes::record(draft, act, &count.unit);
     };
-    let old_sheet = rows::sheet(draft, &unit.id)?;
+    let old_status = rows::status(draft, &unit.id)?;
 
     let leaf = draft.append_note(act)?;
     let row = RecountRow {
@@ -53,12 +53,12 @@ pub(crate) fn record<T: Tables>(
     };
     draft.add_event(&unit.id, event);
     if count.adopt == Answered::Yes {
-        let old_seq = old_sheet.head().map_or(0, |head| head.seq);
+        let old_seq = old_status.head().map_or(0, |head| head.seq);
         draft.add_event(&unit.id, UnitEvent::Adopted);
         let change = HeadChange {
             unit: &unit,
             rules: &rules,
-            old_sheet,
+            old_status,
             head: Some(HeadRow {
                 head: leaf.to_head(old_seq.saturating_add(1)),
                 figures: leaf.index,

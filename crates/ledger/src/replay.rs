@@ -51,11 +51,11 @@ pub fn replay<L: AsRef<[u8]>>(
 }
 
 /// As [`replay`], for leaves whose signatures were verified when they were applied.
-pub(crate) fn replay_trusting<L: AsRef<[u8]>>(
+pub(crate) fn replay_unverified<L: AsRef<[u8]>>(
     leaves: impl IntoIterator<Item = L>,
     files: &BTreeMap<Hash, Vec<u8>>,
 ) -> Result<Memory, ReplayError> {
-    Ok(replay_into(leaves, files, TrustedMemory(Memory::new()))?.0)
+    Ok(replay_into(leaves, files, UnverifiedMemory(Memory::new()))?.0)
 }
 
 fn replay_into<L: AsRef<[u8]>, S: Absorb>(
@@ -206,15 +206,15 @@ fn files_of(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Vec<Vec<u8>
 
 /// A state in memory that accepts every signature unchecked.
 #[derive(Debug)]
-struct TrustedMemory(Memory);
+struct UnverifiedMemory(Memory);
 
-impl Absorb for TrustedMemory {
+impl Absorb for UnverifiedMemory {
     fn absorb(&mut self, changes: Changes) {
         self.0.absorb(changes);
     }
 }
 
-impl Tables for TrustedMemory {
+impl Tables for UnverifiedMemory {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
         self.0.read(table, key)
     }

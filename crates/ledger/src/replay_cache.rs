@@ -17,20 +17,20 @@ const GENERATION_SIZE: usize = 2_048;
 /// Recently parsed content, by the hash of its bytes.
 #[derive(Debug, Default)]
 pub(crate) struct ReplayCache {
-    young: BTreeMap<Hash, Shared>,
+    recent: BTreeMap<Hash, Shared>,
     old: BTreeMap<Hash, Shared>,
 }
 
 impl ReplayCache {
     pub(crate) fn put(&mut self, hash: Hash, parsed: Shared) {
-        if self.young.len() >= GENERATION_SIZE {
-            self.old = core::mem::take(&mut self.young);
+        if self.recent.len() >= GENERATION_SIZE {
+            self.old = core::mem::take(&mut self.recent);
         }
-        self.young.insert(hash, parsed);
+        self.recent.insert(hash, parsed);
     }
 
     fn get(&self, hash: &Hash) -> Option<Shared> {
-        let cached = self.young.get(hash).or_else(|| self.old.get(hash));
+        let cached = self.recent.get(hash).or_else(|| self.old.get(hash));
         cached.cloned()
     }
 }

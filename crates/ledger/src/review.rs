@@ -13,12 +13,12 @@ use receipt::leaf::{Decision, Leaf, Review, Void};
 use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::draft::Draft;
-use crate::head::{HeadChange, ReviewedRivals};
+use crate::head_change::{HeadChange, ReviewedRivals};
 use crate::intake::AuthenticAct;
 use crate::outcome::{LeafRef, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{
-    self, HeadOrigin, HeadRow, OtherRecords, RivalRow, RivalStanding, SheetRow, Signer,
+    self, HeadOrigin, HeadRow, RecordSet, RivalRow, RivalStanding, Signer, StatusRow,
 };
 use crate::second_entry;
 use crate::submit;
@@ -30,20 +30,20 @@ pub(crate) fn review<T: Tables>(
     act: &AuthenticAct,
     review: &Review,
 ) -> Result<Outcome, ApplyError> {
-    let (unit, mut sheet, head) = require_unit_head(draft, &review.unit, review.of)?;
+    let (unit, mut status, head) = require_unit_head(draft, &review.unit, review.of)?;
     match &review.decision {
-        Decision::Accept => accept(draft, act, review, &unit, sheet),
-        Decision::Take(leaf) => take(draft, act, &unit, sheet, &head, leaf),
+        Decision::Accept => accept(draft, act, review, &unit, status),
+        Decision::Take(leaf) => take_record(draft, act, &unit, status, &head, leaf),
         Decision::Ask | Decision::Hold => {
             let leaf = draft.append_note(act)?;
             if review.decision == Decision::Ask {
-                sheet.asked_by = Some(leaf.index);
+                status.asked_by = Some(leaf.index);
                 draft.add_event(&unit.id, UnitEvent::Asked);
             } else {
-                sheet.held_by = Some(leaf.index);
+                status.held_by = Some(leaf.index);
                 draft.add_event(&unit.id, UnitEvent::HeldByReview);
             }
-            finish(draft, act, leaf, &unit, sheet)
+            finish_review(draft, act, leaf, &unit, status)
         }
     }
 }
@@ -54,41 +54,43 @@ fn accept<T: Tables>(
     act: &AuthenticAct,
     review: &Review,
     unit: &Unit,
-    mut sheet: SheetRow,
+    mut status: StatusRow,
 ) -> Result<Outcome, ApplyError> {
     let names = review.findings.iter();
     let codes: Vec<FindingCode> = names
-        .map(|name| FindingCode::parse(name.as_str()).filter(|code| sheet.held_for.contains(code)))
+        .map(|name| {
+            FindingCode::parse(name.as_str()).filter(|code| status.open_codes.contains(code))
+        })
         .collect::<Option<_>>()
         .filter(|codes: &Vec<_>| !codes.is_empty())
         .ok_or(Refusal::NotOpen)?;
 
     let leaf = draft.append_note(act)?;
     for code in codes {
-        sheet.settle(code, leaf.index);
+        status.settle(code, leaf.index);
     }
     draft.add_event(&unit.id, UnitEvent::Accepted);
-    finish(draft, act, leaf, unit, sheet)
+    finish_review(draft, act, leaf, unit, status)
 }
 
-fn finish<T: Tables>(
+fn finish_review<T: Tables>(
     draft: &mut Draft<'_, T>,
     act: &AuthenticAct,
     leaf: LeafRef,
     unit: &Unit,
-    sheet: SheetRow,
+    status: StatusRow,
 ) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
-    assess::update(draft, unit, &rules, sheet, None)?;
+    assess::update_unit(draft, unit, &rules, status, None)?;
     draft.finish_act(act, leaf)
 }
 
 /// Makes the figures of another record the head.
-fn take<T: Tables>(
+fn take_record<T: Tables>(
     draft: &mut Draft<'_, T>,
     act: &AuthenticAct,
     unit: &Unit,
-    old_sheet: SheetRow,
+    old_status: StatusRow,
     head: &HeadRow,
     leaf_hash: &LeafHash,
 ) -> Result<Outcome, ApplyError> {
@@ -101,7 +103,7 @@ fn take<T: Tables>(
     let change = HeadChange {
         unit,
         rules: &rules,
-        old_sheet,
+        old_status,
         head: Some(HeadRow {
             head: leaf.to_head(head.head.seq.saturating_add(1)),
             figures: taken.index,
@@ -133,10 +135,10 @@ fn find_takable<T: Tables>(
     let Some(index) = rows::LEAF_HASHES.get(draft, leaf)? else {
         return Ok(None);
     };
-    if let Some(rival) = rows::RIVALS.get(draft, &(OtherRecords::Rivals(unit.id.clone()), index))? {
+    if let Some(rival) = rows::RIVALS.get(draft, &(RecordSet::Rivals(unit.id.clone()), index))? {
         return Ok(Some(TakenRecord {
             index,
-            worksheet: rows::worksheet_of(draft, index)?,
+            worksheet: rows::leaf_figures(draft, index)?,
             signers: rival.signers,
         }));
     }
@@ -165,7 +167,7 @@ pub(crate) fn void<T: Tables>(
     act: &AuthenticAct,
     void: &Void,
 ) -> Result<Outcome, ApplyError> {
-    let (unit, old_sheet, old_head) = require_unit_head(draft, &void.unit, void.of)?;
+    let (unit, old_status, old_head) = require_unit_head(draft, &void.unit, void.of)?;
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     let mut rivals = rows::rivals(draft, &unit.id)?.into_iter();
     let next_head =
@@ -177,13 +179,16 @@ pub(crate) fn void<T: Tables>(
         standing: RivalStanding::Voided,
         signers: old_head.signers,
     };
-    let key = (OtherRecords::SetAside(unit.id.clone()), old_head.head.index);
+    let key = (
+        RecordSet::VoidedOrStray(unit.id.clone()),
+        old_head.head.index,
+    );
     draft.put(rows::RIVALS, &key, row);
     draft.add_event(&unit.id, UnitEvent::Voided);
     let head = match next_head {
         None => None,
         Some((index, rival)) => {
-            let key = (OtherRecords::Rivals(unit.id.clone()), index);
+            let key = (RecordSet::Rivals(unit.id.clone()), index);
             draft.delete(rows::RIVALS, &key);
             draft.add_event(&unit.id, UnitEvent::Promoted);
             Some(promote(draft, &unit.id, index, rival)?)
@@ -192,7 +197,7 @@ pub(crate) fn void<T: Tables>(
     let change = HeadChange {
         unit: &unit,
         rules: &rules,
-        old_sheet,
+        old_status,
         head,
         figures: None,
         leaf: leaf.index,
@@ -229,9 +234,9 @@ fn require_unit_head<T: Tables>(
     draft: &Draft<'_, T>,
     unit: &UnitId,
     head_hash: LeafHash,
-) -> Result<(Unit, SheetRow, HeadRow), ApplyError> {
-    let (sheet, head) = rows::require_head(draft, unit, head_hash)?;
+) -> Result<(Unit, StatusRow, HeadRow), ApplyError> {
+    let (status, head) = rows::require_head(draft, unit, head_hash)?;
     // A unit with a head is on the roster in force.
     let unit = rows::UNITS.get(draft, unit)?.ok_or(Refusal::Stale)?;
-    Ok((unit, sheet, head))
+    Ok((unit, status, head))
 }

@@ -98,7 +98,7 @@ fn add<T: Tables>(
 
     let leaf = draft.append_note(act)?;
     draft.put(rows::UNITS, &unit.id, unit.clone());
-    count_units(draft, unit, |count| count.checked_add(1))?;
+    adjust_unit_count(draft, unit, |count| count.checked_add(1))?;
     draft.add_event(&unit.id, UnitEvent::Added);
     draft.finish_act(act, leaf)
 }
@@ -158,9 +158,9 @@ fn merge<T: Tables>(
     draft.put(rows::UNITS, &merged.id, merged.clone());
     draft.add_event(&from.id, UnitEvent::Merged);
     draft.add_event(&into.id, UnitEvent::Joined);
-    let sheet = rows::sheet(draft, &into.id)?;
-    if sheet.head.is_some() {
-        assess::update_changed_unit(draft, into, &merged, rules, sheet, None)?;
+    let status = rows::status(draft, &into.id)?;
+    if status.head.is_some() {
+        assess::update_changed_unit(draft, into, &merged, rules, status, None)?;
     }
     draft.finish_act(act, leaf)
 }
@@ -188,7 +188,7 @@ fn withdraw<T: Tables>(
 }
 
 fn require_no_head<T: Tables>(tables: &T, unit: &UnitId) -> Result<(), ApplyError> {
-    if rows::sheet(tables, unit)?.head.is_some() {
+    if rows::status(tables, unit)?.head.is_some() {
         return Err(Refusal::HasHead.into());
     }
     Ok(())
@@ -208,11 +208,11 @@ fn remove<T: Tables>(
         merged_into: merged_into.cloned(),
     };
     draft.put(rows::REMOVED_UNITS, &unit.id, row);
-    count_units(draft, unit, |count| count.checked_sub(1))
+    adjust_unit_count(draft, unit, |count| count.checked_sub(1))
 }
 
 /// Updates the number of units in the unit's county or pool.
-fn count_units<T: Tables>(
+fn adjust_unit_count<T: Tables>(
     draft: &mut Draft<'_, T>,
     unit: &Unit,
     adjust: impl Fn(u64) -> Option<u64>,

@@ -27,7 +27,7 @@ impl RuleLevel {
     pub const BARRIERS: Self = Self(3);
 
     /// With safeguards, an operator cannot replace her differing paper entry, and one reviewer cannot overturn two people.
-    pub const OTHERS_WORK: Self = Self(3);
+    pub const OVERRIDE_LIMITS: Self = Self(3);
 
     /// Headquarters: a dispute is a task, a correction ends its question, and desks learn of each change.
     pub const TASKS_FOLLOW_LOG: Self = Self(3);

@@ -6,7 +6,7 @@ use caucus::{Kind, Rules, Slot, Unit, UnitId, Worksheet};
 use merkle::LeafIndex;
 use receipt::leaf::{AttestedFigures, KeyReference, Leaf};
 
-use crate::person;
+use crate::person_keys;
 use crate::rows::{self, Revocation, Signer};
 use crate::tables::{Fault, Table, Tables, corrupt};
 
@@ -24,7 +24,7 @@ pub(crate) fn are_independent(head: &[Signer], other: &[Signer]) -> bool {
                 | (Some(Slot::B), None)
                 | (None, _) => false,
             };
-            !same_signer && !person::is_same_person(&signer.key, &other_signer.key)
+            !same_signer && !person_keys::is_same_person(&signer.key, &other_signer.key)
         })
     })
 }
@@ -36,9 +36,12 @@ pub(crate) fn last_theft_revocation<'k, T: Tables>(
 ) -> Result<Option<LeafIndex>, Fault> {
     let mut last = None;
     for key in keys {
-        match rows::KEYS.shared(tables, key)?.and_then(|row| row.revoked) {
-            Some(Revocation::Doubted(leaf)) => last = last.max(Some(leaf)),
-            Some(Revocation::Trusted) | None => {}
+        match rows::KEYS
+            .get_shared(tables, key)?
+            .and_then(|row| row.revoked)
+        {
+            Some(Revocation::Stolen(leaf)) => last = last.max(Some(leaf)),
+            Some(Revocation::NotStolen) | None => {}
         }
     }
     Ok(last)

@@ -14,11 +14,11 @@ use receipt::Manifest;
 use receipt::leaf::{KeyReference, Leaf, Place, Role, Signers};
 
 use crate::apply_error::ApplyError;
-use crate::certified;
+use crate::certification;
 use crate::examined::ParsedNote;
-use crate::gates;
 use crate::override_limits;
-use crate::person;
+use crate::person_keys;
+use crate::publish_gates;
 use crate::rows::{self, GateRow, Grant, GrantState, KeyRow, Release, Signer};
 use crate::tables::{Fault, Table, Tables, corrupt};
 
@@ -48,7 +48,7 @@ pub(crate) fn check<T: Tables>(
     if keys.len() > required.most() {
         return Err(Refusal::WrongRole.into());
     }
-    let signer_count = person::count_people(tables, leaf, keys.iter().map(|(key, _)| key))?;
+    let signer_count = person_keys::count_people(tables, leaf, keys.iter().map(|(key, _)| key))?;
     let (need, got) = (min_signers(tables, required, leaf)?, to_u32(signer_count));
     if got < need {
         return Err(Refusal::TooFewSigners { need, got }.into());
@@ -61,7 +61,7 @@ pub(crate) fn check<T: Tables>(
         if verified_key == Some(row.vkey.text.as_str()) {
             continue;
         }
-        let verifier = row.vkey.unpack();
+        let verifier = row.vkey.verifier_key();
         let verifier = verifier.map_err(|_| corrupt(Table::Key, "a key that does not parse"))?;
         if !tables.accepts(verifier, note.text(), line) {
             return Err(Refusal::BadSignature.into());
@@ -81,7 +81,7 @@ enum KeySource<'a, T> {
 impl<T: Tables> KeySource<'_, T> {
     fn key(&self, key: &KeyReference) -> Result<Option<Arc<KeyRow>>, Fault> {
         match self {
-            Self::Tables(tables) => rows::KEYS.shared(*tables, key),
+            Self::Tables(tables) => rows::KEYS.get_shared(*tables, key),
             Self::Manifest(keys) => Ok(keys.get(key).cloned()),
         }
     }
@@ -139,11 +139,11 @@ pub(crate) fn min_signers<T: Tables>(
 /// once, nor in an election that has an embargo or a certification.
 fn needs_two_reviewers<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, Fault> {
     let Some(rules) = rows::rules(tables)?.filter(|rules| rules.has_safeguards()) else {
-        return Ok(gates::release_of(tables, unit)? == Release::Released);
+        return Ok(publish_gates::release_of(tables, unit)? == Release::Released);
     };
     Ok(rules.embargo().is_some()
-        || gates::unit_gate(tables, unit)?.is_some_and(GateRow::was_released)
-        || certified::newest(tables)?.is_some())
+        || publish_gates::unit_gate(tables, unit)?.is_some_and(GateRow::was_released)
+        || certification::newest(tables)?.is_some())
 }
 
 fn to_u32(number: usize) -> u32 {

@@ -24,7 +24,7 @@ use crate::apply_error::ApplyError;
 use crate::rows::{self, Release};
 use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Tables};
-use crate::{barriers, certified};
+use crate::{barriers, certification};
 
 /// How far the clock of the publishers who close the night may be behind, and still date the close.
 const SLOW_CLOCK_SECONDS: u64 = 300;
@@ -83,7 +83,7 @@ pub(crate) fn check<T: Tables>(tables: &T, act: &Leaf) -> Result<(), ApplyError>
     // Reports are the most frequent notes, and nothing overtakes them.
     if !matches!(act, Leaf::Submission(_))
         && rows::has_safeguards(tables)?
-        && (overtaking(tables, act)?.is_some() || is_dated_early(tables, act)?)
+        && (overtaking_leaf(tables, act)?.is_some() || is_dated_early(tables, act)?)
     {
         return Err(Refusal::Stale.into());
     }
@@ -100,7 +100,7 @@ pub(crate) fn is_dated_early<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, 
         return Ok(false);
     };
     if !RuleLevel::BARRIERS.applies_with_safeguards(tables)?
-        || !certified::has_totals(tables, &totals, end)?
+        || !certification::has_totals(tables, &totals, end)?
     {
         return Ok(false);
     }
@@ -113,7 +113,10 @@ pub(crate) fn is_dated_early<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, 
 }
 
 /// The newest leaf that has overtaken an act.
-pub(crate) fn overtaking<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
+pub(crate) fn overtaking_leaf<T: Tables>(
+    tables: &T,
+    act: &Leaf,
+) -> Result<Option<LeafIndex>, Fault> {
     let knowledge = SignerKnowledge::of_act(tables, act)?;
     let mut later_leaves = Vec::new();
     let mut newest = None;
@@ -138,7 +141,7 @@ pub(crate) fn overtaking<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<Lea
         for hash in quoted_leaves(act) {
             newest_seen = newest_seen.max(rows::LEAF_HASHES.get(tables, &hash)?);
         }
-        later_leaves.extend(records(tables, unit, newest_seen)?);
+        later_leaves.extend(records_after(tables, unit, newest_seen)?);
     }
     for leaf in later_leaves {
         if !knowledge.has_seen(tables, leaf)? {
@@ -164,7 +167,7 @@ pub(crate) fn leaf_to_name<T: Tables>(
         units.extend(other_scopes.iter().filter_map(unit_of));
     }
     for unit in units {
-        newest = newest.max(records(tables, unit, newest)?.pop());
+        newest = newest.max(records_after(tables, unit, newest)?.pop());
     }
     Ok(newest.unwrap_or(LeafIndex::new(0)))
 }
@@ -205,7 +208,7 @@ fn quoted_leaves(act: &Leaf) -> Vec<LeafHash> {
 }
 
 /// The records of a unit that follow the leaf `after`, ascending.
-fn records<T: Tables>(
+fn records_after<T: Tables>(
     tables: &T,
     unit: &UnitId,
     after: Option<LeafIndex>,

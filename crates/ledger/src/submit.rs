@@ -10,19 +10,19 @@ use receipt::leaf::{Channel, Leaf, Submission};
 use crate::added_groups;
 use crate::apply_error::ApplyError;
 use crate::assess;
-use crate::certified;
+use crate::certification;
 use crate::draft::Draft;
-use crate::gates;
-use crate::head::{HeadChange, ReviewedRivals};
+use crate::head_change::{HeadChange, ReviewedRivals};
 use crate::intake::AuthenticAct;
 use crate::keys;
 use crate::outcome::{Effect, LeafRef, Outcome};
+use crate::publish_gates;
 use crate::rows::history::UnitEvent;
 use crate::rows::{
-    self, HeadOrigin, HeadRow, MAX_RIVALS, OtherRecords, Release, RivalRow, RivalStanding,
-    SheetRow, VoucherRow,
+    self, HeadOrigin, HeadRow, MAX_RIVALS, RecordSet, Release, RivalRow, RivalStanding, StatusRow,
+    VoucherRow,
 };
-use crate::stray;
+use crate::stray_notes;
 use crate::tables::{Fault, Tables};
 
 /// How a report relates to the unit's head when it arrives.
@@ -47,10 +47,10 @@ pub(crate) fn record<T: Tables>(
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     let worksheet = &submission.figures.worksheet;
     let has_votes = !worksheet.is_zero();
-    let unit = stray::counted_unit(draft, &rules, &submission.unit, has_votes)?;
-    let sheet = rows::sheet(draft, &submission.unit)?;
+    let unit = stray_notes::counted_unit(draft, &rules, &submission.unit, has_votes)?;
+    let status = rows::status(draft, &submission.unit)?;
     let position = match &unit {
-        Some(unit) => Some(classify(draft, act, submission, unit, &sheet)?),
+        Some(unit) => Some(classify(draft, act, submission, unit, &status)?),
         None => None,
     };
 
@@ -58,7 +58,7 @@ pub(crate) fn record<T: Tables>(
     match position {
         Some(ChainPosition::Rival) => check_rival_limit(draft, act, &submission.unit)?,
         Some(ChainPosition::First | ChainPosition::Extends | ChainPosition::Superseded) => {}
-        None => stray::check_limit(draft, act, &submission.unit)?,
+        None => stray_notes::check_limit(draft, act, &submission.unit)?,
     }
     added_groups::check_cells(draft, &rules, &submission.unit, worksheet)?;
     if matches!(submission.channel, Some(Channel::Paper | Channel::Photo))
@@ -67,7 +67,7 @@ pub(crate) fn record<T: Tables>(
         return Err(Refusal::EvidenceMissing.into());
     }
     let Some((unit, position)) = unit.zip(position) else {
-        return stray::record(draft, act, &submission.unit);
+        return stray_notes::record(draft, act, &submission.unit);
     };
 
     let leaf = draft.append_note(act)?;
@@ -86,8 +86,8 @@ pub(crate) fn record<T: Tables>(
         leaf,
     };
     let outcome = match position {
-        ChainPosition::First | ChainPosition::Extends => report.become_head(draft, sheet)?,
-        ChainPosition::Superseded => report.enter_chain(draft)?,
+        ChainPosition::First | ChainPosition::Extends => report.become_head(draft, status)?,
+        ChainPosition::Superseded => report.record_as_predecessor(draft)?,
         ChainPosition::Rival => report.become_rival(draft)?,
     };
     draft.seal_leaf(leaf.index)?;
@@ -99,7 +99,7 @@ fn classify<T: Tables>(
     act: &AuthenticAct,
     submission: &Submission,
     unit: &Unit,
-    sheet: &SheetRow,
+    status: &StatusRow,
 ) -> Result<ChainPosition, Fault> {
     if rows::AWAITED_LEAVES.has(draft, &(submission.unit.clone(), act.leaf_hash))? {
         return Ok(ChainPosition::Superseded);
@@ -109,10 +109,10 @@ fn classify<T: Tables>(
             return Ok(ChainPosition::Rival);
         }
     }
-    if is_settled(draft, unit, sheet)? {
+    if is_settled(draft, unit, status)? {
         return Ok(ChainPosition::Rival);
     }
-    let Some(head) = sheet.head() else {
+    let Some(head) = status.head() else {
         return Ok(ChainPosition::First);
     };
     let is_next = head.seq.checked_add(1) == Some(submission.seq);
@@ -129,28 +129,28 @@ fn classify<T: Tables>(
 pub(crate) fn is_settled<T: Tables>(
     tables: &T,
     unit: &Unit,
-    sheet: &SheetRow,
+    status: &StatusRow,
 ) -> Result<bool, Fault> {
     if rows::has_safeguards(tables)? {
-        let is_confirmed = !sheet.confirmations.is_empty() || sheet.accepted_by.is_some();
+        let is_confirmed = !status.confirmations.is_empty() || status.accepted_by.is_some();
         let is_guarded = is_confirmed
-            || was_confirmed(tables, &unit.id, sheet)?
-            || certified::newest(tables)?.is_some();
+            || was_confirmed(tables, &unit.id, status)?
+            || certification::newest(tables)?.is_some();
         if is_guarded && !rows::is_test_line(tables, unit)? {
             return Ok(true);
         }
     }
-    let Some(row) = &sheet.head else {
+    let Some(row) = &status.head else {
         return Ok(false);
     };
     Ok(row.origin != HeadOrigin::Submitted
-        || sheet.standing() == Standing::Verified
-            && gates::release_of(tables, unit)? == Release::Released)
+        || status.standing() == Standing::Verified
+            && publish_gates::release_of(tables, unit)? == Release::Released)
 }
 
 /// Whether the current report was confirmed once. The secretary may have replaced her entry since, by mistake.
-fn was_confirmed<T: Tables>(tables: &T, unit: &UnitId, sheet: &SheetRow) -> Result<bool, Fault> {
-    let Some(head) = sheet.head() else {
+fn was_confirmed<T: Tables>(tables: &T, unit: &UnitId, status: &StatusRow) -> Result<bool, Fault> {
+    let Some(head) = status.head() else {
         return Ok(false);
     };
     for leaf in rows::unit_trail(tables, unit)? {
@@ -209,9 +209,9 @@ impl Report<'_> {
     fn become_head<T: Tables>(
         &self,
         draft: &mut Draft<'_, T>,
-        old_sheet: SheetRow,
+        old_status: StatusRow,
     ) -> Result<Outcome, ApplyError> {
-        let is_first = old_sheet.head.is_none();
+        let is_first = old_status.head.is_none();
         let head = self.leaf.to_head(self.submission.seq);
         if is_first && let Some(predecessor) = self.submission.supersedes {
             link_predecessor(draft, &self.unit.id, predecessor)?;
@@ -226,7 +226,7 @@ impl Report<'_> {
         let change = HeadChange {
             unit: self.unit,
             rules: self.rules,
-            old_sheet,
+            old_status,
             head: Some(HeadRow {
                 head,
                 figures: leaf.index,
@@ -243,7 +243,10 @@ impl Report<'_> {
     }
 
     /// Records a predecessor that the head's chain names. It is not a rival.
-    fn enter_chain<T: Tables>(&self, draft: &mut Draft<'_, T>) -> Result<Outcome, ApplyError> {
+    fn record_as_predecessor<T: Tables>(
+        &self,
+        draft: &mut Draft<'_, T>,
+    ) -> Result<Outcome, ApplyError> {
         let key = (self.unit.id.clone(), self.leaf.hash);
         draft.delete(rows::AWAITED_LEAVES, &key);
         self.put_rival_row(draft, RivalStanding::Superseded);
@@ -267,16 +270,16 @@ impl Report<'_> {
         draft: &mut Draft<'_, T>,
         effect: Effect,
     ) -> Result<Outcome, ApplyError> {
-        let sheet = rows::sheet(draft, &self.unit.id)?;
-        let head = sheet.head();
-        assess::update(draft, self.unit, self.rules, sheet, None)?;
+        let status = rows::status(draft, &self.unit.id)?;
+        let head = status.head();
+        assess::update_unit(draft, self.unit, self.rules, status, None)?;
         let (effect, leaf) = (head.map_or(Effect::Rival, |_| effect), self.leaf);
         Ok(Outcome::Recorded { effect, leaf, head })
     }
 
-    /// Records the report beside the head. [`assess::update`] changes `Agrees` to `Differs` if the figures differ.
+    /// Records the report beside the head. [`assess::update_unit`] changes `Agrees` to `Differs` if the figures differ.
     fn put_rival_row<T: Tables>(&self, draft: &mut Draft<'_, T>, standing: RivalStanding) {
-        let records = OtherRecords::for_standing(standing, &self.unit.id);
+        let records = RecordSet::for_standing(standing, &self.unit.id);
         let row = RivalRow {
             hash: self.leaf.hash,
             standing,
@@ -299,13 +302,13 @@ pub(crate) fn link_predecessor<T: Tables>(
             draft.put(rows::AWAITED_LEAVES, &(unit.clone(), hash), ());
             return Ok(());
         };
-        let key = (OtherRecords::Rivals(unit.clone()), index);
+        let key = (RecordSet::Rivals(unit.clone()), index);
         let Some(mut rival) = rows::RIVALS.get(draft, &key)? else {
             return Ok(());
         };
         draft.delete(rows::RIVALS, &key);
         rival.standing = RivalStanding::Superseded;
-        let key = (OtherRecords::Superseded(unit.clone()), index);
+        let key = (RecordSet::Superseded(unit.clone()), index);
         draft.put(rows::RIVALS, &key, rival);
         if let Leaf::Submission(submission) = &*rows::parsed_leaf(draft, index)? {
             next_hash = submission.supersedes;

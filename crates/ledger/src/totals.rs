@@ -20,7 +20,7 @@ pub struct HeldUnits {
 }
 
 /// All sums on one basis.
-pub(crate) fn read<T: Tables>(tables: &T, key: SumsKey) -> Result<Totals, Fault> {
+pub(crate) fn read_sums<T: Tables>(tables: &T, key: SumsKey) -> Result<Totals, Fault> {
     let counties = rows::COUNTY_TOTALS.with_prefix(tables, &key)?;
     let pools = rows::POOL_TOTALS.with_prefix(tables, &key)?;
     let mut totals = Totals {
@@ -49,10 +49,10 @@ pub(crate) fn results<'r, T: Tables>(
     let scale = scale.ok_or(corrupt(Table::Meta, "the scale is missing"))?;
     let counties = rows::counties(tables)?;
     let contest_results = |contest_rules: &'r Rules| {
-        let mut totals = read(tables, (contest_rules.contest().map(|it| it.id), basis))?;
-        share_attendance(tables, &mut totals)?;
+        let mut totals = read_sums(tables, (contest_rules.contest().map(|it| it.id), basis))?;
+        use_whole_pool_attendance(tables, &mut totals)?;
         let results = totals.results(basis, &counties, contest_rules, &scale);
-        let results = results.map_err(|error| apply_error(Table::CountyTotal, error))?;
+        let results = results.map_err(|error| to_apply_error(Table::CountyTotal, error))?;
         Ok((contest_rules, results))
     };
     rules.parts().map(contest_results).collect()
@@ -72,7 +72,10 @@ pub(crate) fn join_contests(
 
 /// Sets the attendance of each pool to that of all its heads. A site's worth is its share of the whole pool (R9), even
 /// if only verified or released sites are added up.
-pub(crate) fn share_attendance<T: Tables>(tables: &T, totals: &mut Totals) -> Result<(), Fault> {
+pub(crate) fn use_whole_pool_attendance<T: Tables>(
+    tables: &T,
+    totals: &mut Totals,
+) -> Result<(), Fault> {
     for (id, pool) in &mut totals.pools {
         let pool_total = rows::POOL_TOTALS.get(tables, &((None, Basis::Reported), id.clone()))?;
         if let Some(pool_total) = pool_total {
@@ -102,7 +105,7 @@ pub(crate) fn held_units<T: Tables>(
 /// Turns an error of the sums into a refusal or a fault. Two thousand sheets with the largest allowed number add up to
 /// more than 64 bits. The report that no longer fits is refused, because an overflow would publish a small number
 /// instead.
-pub(crate) fn apply_error(table: Table, error: TotalsError) -> ApplyError {
+pub(crate) fn to_apply_error(table: Table, error: TotalsError) -> ApplyError {
     match error {
         TotalsError::TooLarge => {
             let what = "its figures and those recorded add up to more than 64 bits".into();

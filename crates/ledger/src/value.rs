@@ -9,7 +9,7 @@ use core::ops::Deref;
 
 use once_cell::race::OnceBox;
 
-use crate::codec::{Coded, DecodeError};
+use crate::codec::{Codec, DecodeError};
 
 /// A parsed or computed value of any type.
 pub type Shared = Arc<dyn Any + Send + Sync>;
@@ -28,16 +28,16 @@ struct Content {
 }
 
 /// Types that a [`Value`] can keep in decoded form.
-pub(crate) trait Cacheable:
-    Coded + Clone + PartialEq + fmt::Debug + Send + Sync + 'static
+pub(crate) trait CacheableRow:
+    Codec + Clone + PartialEq + fmt::Debug + Send + Sync + 'static
 {
 }
 
-impl<V: Coded + Clone + PartialEq + fmt::Debug + Send + Sync + 'static> Cacheable for V {}
+impl<V: Codec + Clone + PartialEq + fmt::Debug + Send + Sync + 'static> CacheableRow for V {}
 
 impl Value {
     /// Encodes a value and keeps its decoded form.
-    pub(crate) fn encode<V: Cacheable>(parsed: V) -> Self {
+    pub(crate) fn encode<V: CacheableRow>(parsed: V) -> Self {
         let bytes = parsed.to_row();
         let parsed: Shared = Arc::new(parsed);
         let decoded = OnceBox::with_value(Box::new(parsed));
@@ -45,7 +45,7 @@ impl Value {
     }
 
     /// The decoded form.
-    pub(crate) fn decoded<V: Cacheable>(&self) -> Result<Arc<V>, DecodeError> {
+    pub(crate) fn decoded<V: CacheableRow>(&self) -> Result<Arc<V>, DecodeError> {
         let Content { bytes, decoded } = &*self.0;
         let cached = decoded.get().map(Arc::clone);
         if let Some(Ok(cached)) = cached.map(Arc::downcast::<V>) {

@@ -12,8 +12,8 @@ use crate::apply_error::ApplyError;
 use crate::draft::Draft;
 use crate::rows::{self, Area, RowKey, SumsKey, TypedTable};
 use crate::tables::{Fault, Table, Tables, corrupt};
-use crate::totals::apply_error;
-use crate::value::Cacheable;
+use crate::totals::to_apply_error;
+use crate::value::CacheableRow;
 
 /// A head as it enters the sums: its unit, its figures and the unit's standing.
 #[derive(Debug, Clone, Copy)]
@@ -219,7 +219,7 @@ impl<'m> ChangedSums<'m> {
 }
 
 /// Changes a sum, and reads it first if it has not been changed yet.
-fn change_sum<T: Tables, K: RowKey + Ord, V: Cacheable + Default>(
+fn change_sum<T: Tables, K: RowKey + Ord, V: CacheableRow + Default>(
     draft: &Draft<'_, T>,
     table: TypedTable<K, V>,
     cache: &mut BTreeMap<K, V>,
@@ -233,10 +233,10 @@ fn change_sum<T: Tables, K: RowKey + Ord, V: Cacheable + Default>(
             sum.insert(row.unwrap_or_default())
         }
     };
-    change(sum).map_err(|error| apply_error(table.table, error))
+    change(sum).map_err(|error| to_apply_error(table.table, error))
 }
 
-fn write_sums<T: Tables, K: RowKey, V: Cacheable>(
+fn write_sums<T: Tables, K: RowKey, V: CacheableRow>(
     draft: &mut Draft<'_, T>,
     table: TypedTable<K, V>,
     cache: BTreeMap<K, V>,
@@ -264,9 +264,9 @@ fn read_county_inputs<T: Tables>(tables: &T, county: &CountyId) -> Result<County
 mod tests {
     use super::*;
     use crate::changes::{Changes, Row};
-    use crate::codec::Coded;
+    use crate::codec::Codec;
     use crate::memory::Memory;
-    use crate::totals::read;
+    use crate::totals::read_sums;
     use alloc::vec;
     use caucus::{
         Alignments, County, Delegates, GroupId, GroupTotal, People, Refusal, Scale, Totals,
@@ -347,7 +347,7 @@ mod tests {
         let counted = Some(received(&unit, &sheet));
         replace_unit(&mut draft, &rules, None, counted).unwrap();
         for basis in Basis::ALL {
-            let units = read(&draft, (None, basis)).unwrap().units();
+            let units = read_sums(&draft, (None, basis)).unwrap().units();
             assert_eq!(units, u64::from(basis != Basis::Verified), "{basis}");
         }
         let verified = counted.map(|counted| CountedHead {
@@ -355,10 +355,13 @@ mod tests {
             ..counted
         });
         replace_unit(&mut draft, &rules, counted, verified).unwrap();
-        assert_eq!(read(&draft, (None, Basis::Verified)).unwrap().units(), 1);
+        assert_eq!(
+            read_sums(&draft, (None, Basis::Verified)).unwrap().units(),
+            1
+        );
         replace_unit(&mut draft, &rules, verified, None).unwrap();
         for basis in Basis::ALL {
-            assert_eq!(read(&draft, (None, basis)).unwrap(), Totals::default());
+            assert_eq!(read_sums(&draft, (None, basis)).unwrap(), Totals::default());
         }
         let missing = replace_unit(&mut draft, &rules, counted, None);
         assert!(

@@ -12,14 +12,14 @@ use merkle::{Frontier, Hash, LeafHash, LeafIndex};
 use note::{KeyId, KeyName};
 use receipt::leaf::{Answered, Place, Role};
 
-use super::{Coded, DecodeError, Reader, Writer, coded};
+use super::{Codec, DecodeError, Reader, Writer, impl_codec};
 use crate::command::UnixMillis;
 use crate::outcome::{Head, LeafRef};
 
-/// Implements [`Coded`] for types of other modules.
-macro_rules! coded_as {
+/// Implements [`Codec`] for types of other modules.
+macro_rules! impl_codec_as {
     ($($type:ty: |$value:ident, $writer:ident| $write:expr, |$reader:ident| $read:expr;)+) => {$(
-        impl Coded for $type {
+        impl Codec for $type {
             fn write(&self, $writer: &mut Writer) {
                 let $value = self;
                 $write;
@@ -32,7 +32,7 @@ macro_rules! coded_as {
     )+};
 }
 
-coded_as! {
+impl_codec_as! {
     u8: |it, writer| writer.byte(*it), |reader| reader.byte();
     u32: |it, writer| writer.number(u64::from(*it)),
         |reader| Self::try_from(reader.number()?).map_err(|_| "a number beyond 32 bits");
@@ -70,7 +70,7 @@ coded_as! {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct RawBytes(pub(crate) Vec<u8>);
 
-impl Coded for RawBytes {
+impl Codec for RawBytes {
     fn write(&self, writer: &mut Writer) {
         writer.fixed(&self.0);
     }
@@ -85,7 +85,7 @@ impl Coded for RawBytes {
 }
 
 /// A row without a value: its key contains everything.
-impl Coded for () {
+impl Codec for () {
     fn write(&self, _writer: &mut Writer) {}
 
     fn read(_reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
@@ -93,7 +93,7 @@ impl Coded for () {
     }
 }
 
-impl<V: Coded> Coded for Option<V> {
+impl<V: Codec> Codec for Option<V> {
     fn write(&self, writer: &mut Writer) {
         writer.byte(u8::from(self.is_some()));
         if let Some(value) = self {
@@ -110,7 +110,7 @@ impl<V: Coded> Coded for Option<V> {
     }
 }
 
-impl<V: Coded> Coded for Vec<V> {
+impl<V: Codec> Codec for Vec<V> {
     fn write(&self, writer: &mut Writer) {
         writer.length(self.len());
         // An item's encoding is about as large as the item.
@@ -131,7 +131,7 @@ impl<V: Coded> Coded for Vec<V> {
     }
 }
 
-impl<K: Coded + Ord, V: Coded> Coded for BTreeMap<K, V> {
+impl<K: Codec + Ord, V: Codec> Codec for BTreeMap<K, V> {
     fn write(&self, writer: &mut Writer) {
         writer.length(self.len());
         for (key, value) in self {
@@ -145,7 +145,7 @@ impl<K: Coded + Ord, V: Coded> Coded for BTreeMap<K, V> {
     }
 }
 
-impl<A: Coded, B: Coded> Coded for (A, B) {
+impl<A: Codec, B: Codec> Codec for (A, B) {
     fn write(&self, writer: &mut Writer) {
         self.0.write(writer);
         self.1.write(writer);
@@ -156,7 +156,7 @@ impl<A: Coded, B: Coded> Coded for (A, B) {
     }
 }
 
-impl Coded for GroupTotal {
+impl Codec for GroupTotal {
     fn write(&self, writer: &mut Writer) {
         writer.fixed(self.0.map(u64::to_be_bytes).as_flattened());
     }
@@ -166,17 +166,17 @@ impl Coded for GroupTotal {
     }
 }
 
-coded!(struct CountyTotal { units, groups });
-coded!(struct PoolTotal { units, attendees, groups, weights });
-coded!(struct PoolWeight { units, groups });
-coded!(struct PrecinctsTotal { units, groups });
-coded!(struct Head { index, hash, seq });
-coded!(struct LeafRef { index, hash });
-coded!(enum Standing { 0 => Silent, 1 => Received, 2 => Verified, 3 => Held });
-coded!(enum Slot { 0 => A, 1 => B, 2 => S });
-coded!(enum Place { 0 => Slot { unit, slot }, 1 => Role(role) });
-coded!(enum Answered { 0 => No, 1 => Yes });
-coded!(enum Role {
+impl_codec!(struct CountyTotal { units, groups });
+impl_codec!(struct PoolTotal { units, attendees, groups, weights });
+impl_codec!(struct PoolWeight { units, groups });
+impl_codec!(struct PrecinctsTotal { units, groups });
+impl_codec!(struct Head { index, hash, seq });
+impl_codec!(struct LeafRef { index, hash });
+impl_codec!(enum Standing { 0 => Silent, 1 => Received, 2 => Verified, 3 => Held });
+impl_codec!(enum Slot { 0 => A, 1 => B, 2 => S });
+impl_codec!(enum Place { 0 => Slot { unit, slot }, 1 => Role(role) });
+impl_codec!(enum Answered { 0 => No, 1 => Yes });
+impl_codec!(enum Role {
     0 => Authority,
     1 => Registrar,
     2 => Operator,

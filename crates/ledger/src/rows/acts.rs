@@ -8,7 +8,7 @@ use caucus::{Unit, UnitId};
 use merkle::{Hash, LeafHash, LeafIndex};
 use receipt::leaf::{Answered, KeyReference};
 
-use crate::codec::{Coded, coded};
+use crate::codec::{Codec, impl_codec};
 use crate::command::UnixMillis;
 use crate::tables::{Fault, Table};
 
@@ -82,18 +82,18 @@ pub(crate) struct ManifestRow {
     pub(crate) text_hash: Hash,
 }
 
-coded!(enum Release { 0 => Withheld, 1 => Released });
-coded!(struct GateRow { release, leaf, shown_until });
-coded!(struct DisputeRow { hash, head_hash, signer, answer });
-coded!(enum CountKind { 0 => Recanvass, 1 => Recount });
-coded!(struct RecountRow { hash, kind, adopted });
-coded!(struct RemovedRow { line, leaf, merged_into });
-coded!(struct RefusedRow { time, code, note });
-coded!(struct ManifestRow { index, text_hash });
+impl_codec!(enum Release { 0 => Withheld, 1 => Released });
+impl_codec!(struct GateRow { release, leaf, shown_until });
+impl_codec!(struct DisputeRow { hash, head_hash, signer, answer });
+impl_codec!(enum CountKind { 0 => Recanvass, 1 => Recount });
+impl_codec!(struct RecountRow { hash, kind, adopted });
+impl_codec!(struct RemovedRow { line, leaf, merged_into });
+impl_codec!(struct RefusedRow { time, code, note });
+impl_codec!(struct ManifestRow { index, text_hash });
 
 impl GateRow {
     /// The row of the act `leaf`. Until then `old_row` has decided about its scope.
-    pub(crate) fn following(old_row: Option<Self>, release: Release, leaf: LeafIndex) -> Self {
+    pub(crate) fn after_act(old_row: Option<Self>, release: Release, leaf: LeafIndex) -> Self {
         let was_published = old_row.is_some_and(|row| row.release == Release::Released);
         let shown_until = if was_published && release == Release::Withheld {
             Some(leaf)

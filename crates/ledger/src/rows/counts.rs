@@ -2,7 +2,7 @@
 
 use caucus::Standing;
 
-use crate::codec::coded;
+use crate::codec::impl_codec;
 
 /// How many units have each standing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -41,4 +41,4 @@ impl Counts {
     }
 }
 
-coded!(struct Counts { reported, verified, held, disputed });
+impl_codec!(struct Counts { reported, verified, held, disputed });

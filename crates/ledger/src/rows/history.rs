@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 use caucus::{Standing, UnitId};
 use receipt::leaf::Scope;
 
-use super::SheetRow;
-use crate::codec::{Coded, DecodeError, Reader, Writer, coded};
+use super::StatusRow;
+use crate::codec::{Codec, DecodeError, Reader, Writer, impl_codec};
 use crate::outcome::Head;
 
 /// Declares the events with their stable number and name.
@@ -182,10 +182,10 @@ impl PendingChanges {
     }
 }
 
-coded!(struct UnitChange { unit, deeds, before, after });
-coded!(struct UnitState { head, standing });
+impl_codec!(struct UnitChange { unit, deeds, before, after });
+impl_codec!(struct UnitState { head, standing });
 
-impl Coded for UnitEvent {
+impl Codec for UnitEvent {
     fn write(&self, writer: &mut Writer) {
         writer.byte(self.number());
     }
@@ -198,11 +198,11 @@ impl Coded for UnitEvent {
 }
 
 impl UnitState {
-    /// The state of a unit with this sheet.
-    pub(crate) fn from_sheet(sheet: &SheetRow) -> Self {
+    /// The state of a unit with this status.
+    pub(crate) fn from_status(status: &StatusRow) -> Self {
         Self {
-            head: sheet.head(),
-            standing: sheet.standing(),
+            head: status.head(),
+            standing: status.standing(),
         }
     }
 }

@@ -11,7 +11,7 @@ use once_cell::race::OnceBox;
 use receipt::leaf::{KeyReference, Place};
 
 use super::KEYS;
-use crate::codec::{Coded, DecodeError, Reader, Writer, coded};
+use crate::codec::{Codec, DecodeError, Reader, Writer, impl_codec};
 use crate::tables::{Fault, Tables};
 
 /// Whether a key may still sign for its place.
@@ -45,17 +45,17 @@ pub(crate) enum Usage {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Revocation {
     /// They still count.
-    Trusted,
+    NotStolen,
     /// This leaf revoked the key as stolen. Nothing that it signed counts any more.
-    Doubted(LeafIndex),
+    Stolen(LeafIndex),
 }
 
-/// A key as text. It is unpacked when it first verifies a signature, because that takes longer than reading the whole
+/// A key as text. It is parsed when it first verifies a signature, because that takes longer than reading the whole
 /// row.
 #[derive(Debug)]
 pub(crate) struct KeyText {
     pub(crate) text: String,
-    unpacked: OnceBox<VerifierKey>,
+    parsed: OnceBox<VerifierKey>,
 }
 
 /// A known key.
@@ -77,14 +77,14 @@ pub struct Signer {
 
 impl KeyText {
     pub(crate) const fn new(text: String) -> Self {
-        let unpacked = OnceBox::new();
-        Self { text, unpacked }
+        let parsed = OnceBox::new();
+        Self { text, parsed }
     }
 
-    /// The unpacked key. It was examined before it was enrolled.
-    pub(crate) fn unpack(&self) -> Result<&VerifierKey, KeyError> {
-        let unpack = || VerifierKey::parse_enrolled(&self.text).map(Box::new);
-        self.unpacked.get_or_try_init(unpack)
+    /// The parsed key. It was examined before it was enrolled.
+    pub(crate) fn verifier_key(&self) -> Result<&VerifierKey, KeyError> {
+        let parse = || VerifierKey::parse_enrolled(&self.text).map(Box::new);
+        self.parsed.get_or_try_init(parse)
     }
 }
 
@@ -102,7 +102,7 @@ impl PartialEq for KeyText {
 
 impl Eq for KeyText {}
 
-impl Coded for KeyText {
+impl Codec for KeyText {
     fn write(&self, writer: &mut Writer) {
         self.text.write(writer);
     }
@@ -158,13 +158,13 @@ impl KeyRow {
     }
 }
 
-coded!(struct KeyReference { id, name });
-coded!(struct Signer { key, slot });
-coded!(struct KeyRow { vkey, revoked, grants });
-coded!(struct Grant { place, state, usage });
-coded!(enum GrantState { 0 => Active, 1 => Suspended, 2 => Ended });
-coded!(enum Usage { 0 => Unused, 1 => Used });
-coded!(enum Revocation { 0 => Trusted, 1 => Doubted(leaf) });
+impl_codec!(struct KeyReference { id, name });
+impl_codec!(struct Signer { key, slot });
+impl_codec!(struct KeyRow { vkey, revoked, grants });
+impl_codec!(struct Grant { place, state, usage });
+impl_codec!(enum GrantState { 0 => Active, 1 => Suspended, 2 => Ended });
+impl_codec!(enum Usage { 0 => Unused, 1 => Used });
+impl_codec!(enum Revocation { 0 => NotStolen, 1 => Stolen(leaf) });
 
 /// The keys of one name: those that were ever enrolled for one slot of one unit.
 pub(crate) fn keys_named<T: Tables>(

@@ -12,7 +12,7 @@ mod counts;
 pub(crate) mod history;
 mod key;
 mod row_key;
-mod sheet;
+mod status;
 mod typed_table;
 
 use alloc::string::String;
@@ -38,14 +38,14 @@ pub use acts::{CountKind, Release};
 pub use counts::Counts;
 pub use history::UnitChange;
 pub use key::Signer;
-pub use sheet::{HeadOrigin, MAX_RIVALS, RivalStanding};
+pub use status::{HeadOrigin, MAX_RIVALS, RivalStanding};
 
 pub(crate) use acts::{DisputeRow, GateRow, ManifestRow, RecountRow, RefusedRow, RemovedRow};
 pub(crate) use key::{Grant, GrantState, KeyRow, Revocation, Usage, keys_named};
 pub(crate) use row_key::{Area, RowKey};
-pub(crate) use sheet::{
-    AttestRow, HeadRow, OtherRecords, RivalRow, SheetRow, VoucherRow, attests, figures_of, head_of,
-    require_head, rivals, sheet, strays, worksheet_of,
+pub(crate) use status::{
+    AttestRow, HeadRow, RecordSet, RivalRow, StatusRow, VoucherRow, attests, head_figures, head_of,
+    leaf_figures, require_head, rivals, status, strays,
 };
 pub(crate) use typed_table::{NamedRow, TypedTable, scan};
 
@@ -65,8 +65,8 @@ pub(crate) const SIGNER_IDS: TypedTable<(KeyReference, SubmissionId), LeafIndex>
     TypedTable::new(Table::SignerId);
 /// The roster in force.
 pub(crate) const UNITS: TypedTable<UnitId, Unit> = TypedTable::cached(Table::Unit);
-pub(crate) const SHEETS: TypedTable<UnitId, SheetRow> = TypedTable::cached(Table::UnitSheet);
-pub(crate) const RIVALS: TypedTable<(OtherRecords, LeafIndex), RivalRow> =
+pub(crate) const STATUSES: TypedTable<UnitId, StatusRow> = TypedTable::cached(Table::UnitSheet);
+pub(crate) const RIVALS: TypedTable<(RecordSet, LeafIndex), RivalRow> =
     TypedTable::new(Table::Rival);
 /// The predecessors that heads' chains name and that have not arrived.
 pub(crate) const AWAITED_LEAVES: TypedTable<(UnitId, LeafHash), ()> =
@@ -165,12 +165,12 @@ pub(crate) fn has_safeguards<T: Tables>(tables: &T) -> Result<bool, Fault> {
 
 /// Whether a unit is in a county that is there for tests.
 pub(crate) fn is_test_line<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, Fault> {
-    let county = unit.county().map(|id| COUNTIES.shared(tables, id));
+    let county = unit.county().map(|id| COUNTIES.get_shared(tables, id));
     let Some(county) = county.transpose()?.flatten() else {
         return Ok(false);
     };
     let canary = match UnitId::parse("canary") {
-        Ok(id) if county.ratio().0 == 0 => UNITS.shared(tables, &id)?,
+        Ok(id) if county.ratio().0 == 0 => UNITS.get_shared(tables, &id)?,
         Ok(_) | Err(_) => None,
     };
     Ok(county.is_for_tests(canary.as_deref()))
@@ -279,11 +279,11 @@ pub(crate) fn manifest_at_leaf<T: Tables>(tables: &T, index: LeafIndex) -> Resul
 
 /// The parsed content of a leaf that a row points at.
 pub(crate) fn parsed_leaf<T: Tables>(tables: &T, index: LeafIndex) -> Result<Arc<Leaf>, Fault> {
-    parsed_ref(tables, &leaf_ref(tables, index)?)
+    parsed_leaf_ref(tables, &leaf_ref(tables, index)?)
 }
 
 /// As [`parsed_leaf`], for callers that have the leaf's hash already.
-pub(crate) fn parsed_ref<T: Tables>(tables: &T, leaf: &LeafRef) -> Result<Arc<Leaf>, Fault> {
+pub(crate) fn parsed_leaf_ref<T: Tables>(tables: &T, leaf: &LeafRef) -> Result<Arc<Leaf>, Fault> {
     parse_cached(tables, leaf.hash.as_hash(), || {
         Ok(parsed_entry(tables, leaf.index)?.0)
     })

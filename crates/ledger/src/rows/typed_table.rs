@@ -8,7 +8,7 @@ use core::ops::ControlFlow;
 use super::row_key::RowKey;
 use crate::codec::DecodeError;
 use crate::tables::{Fault, Table, Tables};
-use crate::value::{Cacheable, Value};
+use crate::value::{CacheableRow, Value};
 
 /// A table with keys `K` and rows `V`.
 pub(crate) struct TypedTable<K, V> {
@@ -67,7 +67,7 @@ impl<K, V> TypedTable<K, V> {
     }
 }
 
-impl<K: RowKey, V: Cacheable> TypedTable<K, V> {
+impl<K: RowKey, V: CacheableRow> TypedTable<K, V> {
     pub(crate) fn get<T: Tables>(self, tables: &T, key: &K) -> Result<Option<V>, Fault> {
         read(tables, self.table, &key.to_key(), |value| {
             match self.decoding {
@@ -78,12 +78,16 @@ impl<K: RowKey, V: Cacheable> TypedTable<K, V> {
     }
 
     /// As [`TypedTable::get`], but does not copy the decoded row.
-    pub(crate) fn shared<T: Tables>(self, tables: &T, key: &K) -> Result<Option<Arc<V>>, Fault> {
+    pub(crate) fn get_shared<T: Tables>(
+        self,
+        tables: &T,
+        key: &K,
+    ) -> Result<Option<Arc<V>>, Fault> {
         read(tables, self.table, &key.to_key(), Value::decoded)
     }
 
     /// Encodes a row.
-    pub(crate) fn value(self, row: V) -> Value {
+    pub(crate) fn encode(self, row: V) -> Value {
         match self.decoding {
             Decoding::EveryRead => row.to_row().into(),
             Decoding::Once => Value::encode(row),
@@ -117,7 +121,7 @@ impl<K: RowKey, V: Cacheable> TypedTable<K, V> {
     }
 }
 
-impl<P: RowKey, K: RowKey, V: Cacheable> TypedTable<(P, K), V> {
+impl<P: RowKey, K: RowKey, V: CacheableRow> TypedTable<(P, K), V> {
     /// The rows whose keys begin with this part, ascending by the rest of their keys.
     pub(crate) fn with_prefix<T: Tables>(self, tables: &T, part: &P) -> Result<Vec<(K, V)>, Fault> {
         let rows = self.scan(tables, &part.to_prefix(), usize::MAX)?;
@@ -125,7 +129,7 @@ impl<P: RowKey, K: RowKey, V: Cacheable> TypedTable<(P, K), V> {
     }
 }
 
-impl<V: Cacheable> NamedRow<V> {
+impl<V: CacheableRow> NamedRow<V> {
     pub(super) const fn new(table: Table, name: &'static str) -> Self {
         let types = PhantomData;
         Self { table, name, types }

@@ -9,11 +9,11 @@ use note::UnixSeconds;
 use receipt::Leaf;
 use receipt::leaf::{CertifiedTotals, Scope};
 
-use super::{View, doubt};
-use crate::certified;
+use super::{View, doubtful_sheets};
+use crate::certification;
 use crate::outcome::Head;
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, OtherRecords};
+use crate::rows::{self, RecordSet};
 use crate::tables::{Fault, Tables};
 
 /// A certification of the results by two publishers.
@@ -33,7 +33,7 @@ pub struct Certification {
 impl<T: Tables> View<'_, T> {
     /// The latest certification. `None` before two publishers have signed one, and if it [has ended](Self::revoked_certification).
     pub fn certification(&self) -> Result<Option<Certification>, Fault> {
-        let Some((by, signed, totals)) = certified::newest(self.tables)? else {
+        let Some((by, signed, totals)) = certification::newest(self.tables)? else {
             return Ok(None);
         };
         if self.theft_revocation(by)?.is_some() {
@@ -52,7 +52,7 @@ impl<T: Tables> View<'_, T> {
 
     /// The leaf of the latest certification, if one of its keys was revoked as stolen. It then certifies nothing.
     pub fn revoked_certification(&self) -> Result<Option<LeafIndex>, Fault> {
-        let Some((leaf, ..)) = certified::newest(self.tables)? else {
+        let Some((leaf, ..)) = certification::newest(self.tables)? else {
             return Ok(None);
         };
         Ok(self.theft_revocation(leaf)?.map(|_| leaf))
@@ -60,7 +60,7 @@ impl<T: Tables> View<'_, T> {
 
     /// Whether this leaf is a certification, even if a later one replaces it.
     pub fn is_certification(&self, leaf: LeafIndex) -> Result<bool, Fault> {
-        Ok(certified::read_at(self.tables, leaf)?.is_some())
+        Ok(certification::read_certification(self.tables, leaf)?.is_some())
     }
 
     /// Whether the same figures give another outcome than at the certification `leaf`. That happens if a sheet that
@@ -69,7 +69,7 @@ impl<T: Tables> View<'_, T> {
         let mut old_heads = BTreeMap::new();
         for index in (leaf.get()..self.tree_size()?.get()).map(LeafIndex::new) {
             for change in self.unit_changes(index)? {
-                if doubt::may_change_doubt(&change) {
+                if doubtful_sheets::may_change_doubt(&change) {
                     old_heads.entry(change.unit).or_insert(change.before.head);
                 }
             }
@@ -101,15 +101,15 @@ impl<T: Tables> View<'_, T> {
 
     /// Whether two publishers have signed a certification. Unlike [`Self::certification`], this reads no later leaf.
     pub fn has_certification(&self) -> Result<bool, Fault> {
-        Ok(certified::newest(self.tables)?.is_some())
+        Ok(certification::newest(self.tables)?.is_some())
     }
 
     /// The units whose current figures began to count after the night was first closed, also by a review.
     pub fn late_units(&self) -> Result<Vec<UnitId>, Fault> {
         let mut units = Vec::new();
         if let Some(close) = rows::FIRST_CLOSE.get(self.tables)? {
-            for (unit, sheet) in rows::SHEETS.all(self.tables)? {
-                if sheet.head.as_ref().is_some_and(|it| it.head.index > close) {
+            for (unit, status) in rows::STATUSES.all(self.tables)? {
+                if status.head.as_ref().is_some_and(|it| it.head.index > close) {
                     units.push(unit);
                 }
             }
@@ -125,7 +125,7 @@ impl<T: Tables> View<'_, T> {
             return Ok(units);
         }
         for ((records, leaf), _) in rows::RIVALS.all(self.tables)? {
-            if let OtherRecords::Rivals(unit) = records
+            if let RecordSet::Rivals(unit) = records
                 && units.last() != Some(&unit)
                 && self.head(&unit)?.is_none()
                 && rows::UNITS.has(self.tables, &unit)?
@@ -164,7 +164,7 @@ impl<T: Tables> View<'_, T> {
         } else {
             end
         };
-        Ok(certified::has_totals(self.tables, totals, end)?
+        Ok(certification::has_totals(self.tables, totals, end)?
             && !self.have_names_changed(signed_leaf)?
             && !self.have_units_changed(totals.index, signed_leaf)?)
     }

@@ -33,11 +33,11 @@ impl<T: Tables> View<'_, T> {
         let Some(rules) = self.shared_rules()? else {
             return Ok(alloc::vec![self.of_contest(self.contest)]);
         };
-        let views = rules.parts().map(|rules| self.with_rules(rules));
+        let views = rules.parts().map(|rules| self.of_contest_rules(rules));
         Ok(views.collect())
     }
 
-    pub(super) fn with_rules(&self, rules: &Rules) -> Self {
+    pub(super) fn of_contest_rules(&self, rules: &Rules) -> Self {
         self.of_contest(rules.contest().map(|contest| contest.id))
     }
 
@@ -60,7 +60,7 @@ impl<T: Tables> View<'_, T> {
     pub(super) fn counts_of_contest(&self) -> Result<Counts, Fault> {
         let unit_count = |basis: Basis| -> Result<u64, Fault> {
             let key = ((self.contest, basis), None);
-            let total = rows::PRECINCTS_TOTALS.shared(self.tables, &key)?;
+            let total = rows::PRECINCTS_TOTALS.get_shared(self.tables, &key)?;
             Ok(total.map_or(0, |total| total.units))
         };
         let disputes = rows::DISPUTES.all(self.tables)?.into_iter();

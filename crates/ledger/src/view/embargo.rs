@@ -54,7 +54,7 @@ impl Reach {
 impl<T: Tables> View<'_, T> {
     /// When the figures are expected, while an embargo lasts.
     pub fn embargo(&self) -> Result<Option<LocalTime>, Fault> {
-        embargo::in_force(self.tables)
+        embargo::expected_end(self.tables)
     }
 
     /// Whether the rules have an embargo and publishers have not ended it.
@@ -84,11 +84,11 @@ impl<T: Tables> View<'_, T> {
             && request.header.genesis == self.genesis()?
             && Some(request.header.election) == rows::ELECTION.get(self.tables)?;
         let key = KeyReference::of_line(line);
-        let row = rows::KEYS.shared(self.tables, &key)?;
+        let row = rows::KEYS.get_shared(self.tables, &key)?;
         let Some(row) = row.filter(|row| is_valid && row.is_in_force()) else {
             return Ok(Some(Reach::Nothing));
         };
-        let verifier = row.vkey.unpack();
+        let verifier = row.vkey.verifier_key();
         if !verifier.is_ok_and(|verifier| self.tables.accepts(verifier, note.text(), line)) {
             return Ok(None);
         }

@@ -19,7 +19,7 @@ use super::membership::Membership;
 use super::{UnitView, View};
 use crate::added_groups;
 use crate::count_hashes::{self, CountHashes};
-use crate::rows::{self, Area, HeadOrigin, HeadRow, RivalStanding, SheetRow};
+use crate::rows::{self, Area, HeadOrigin, HeadRow, RivalStanding, StatusRow};
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
 
@@ -92,22 +92,24 @@ impl<T: Tables> View<'_, T> {
         &self,
         unit: &Unit,
         membership: &Membership,
-        sheet: &SheetRow,
+        status: &StatusRow,
         worksheet: Option<&Worksheet>,
     ) -> Result<Vec<UnitFinding>, Fault> {
-        let mut findings = match (&sheet.head, worksheet) {
-            (Some(head), Some(worksheet)) => self.findings_of_head(unit, sheet, head, worksheet)?,
+        let mut findings = match (&status.head, worksheet) {
+            (Some(head), Some(worksheet)) => {
+                self.findings_of_head(unit, status, head, worksheet)?
+            }
             (Some(_) | None, _) => self.findings_without_report(unit, membership)?,
         };
-        if let Some(leaf) = sheet.published_change {
+        if let Some(leaf) = status.changed_after_shown {
             let figures = format!("leaf {} changed figures that had been shown", leaf.get());
             let code = FindingCode::ChangedAfterPublication;
             findings.push(Finding::new(code, Vec::new(), figures));
         }
         let state = |code: FindingCode| match code.severity() {
             Severity::Warning | Severity::Evidence => FindingState::Noted,
-            Severity::Error if sheet.held_for.contains(&code) => FindingState::Open,
-            Severity::Error => sheet
+            Severity::Error if status.open_codes.contains(&code) => FindingState::Open,
+            Severity::Error => status
                 .settled_by(code)
                 .map_or(FindingState::Noted, FindingState::Settled),
         };
@@ -141,7 +143,7 @@ impl<T: Tables> View<'_, T> {
     fn findings_of_head(
         &self,
         unit: &Unit,
-        sheet: &SheetRow,
+        status: &StatusRow,
         head: &HeadRow,
         worksheet: &Worksheet,
     ) -> Result<Vec<Finding>, Fault> {
@@ -156,21 +158,21 @@ impl<T: Tables> View<'_, T> {
         for (group, _) in rows::WITHDRAWALS.all(self.tables)? {
             findings.extend(Finding::withdrawn_group(rules, &group, worksheet));
         }
-        for group in added_groups::missed_groups(self.tables, unit, rules, worksheet)? {
+        for group in added_groups::missing_added_groups(self.tables, unit, rules, worksheet)? {
             findings.push(Finding::missing_group(rules, group));
         }
         let record_findings = self.record_findings(unit, rules, (head.figures, worksheet))?;
         findings.extend(record_findings.into_iter().map(|it| it.finding));
-        for key in self.doubted_keys(unit, sheet, head)? {
+        for key in self.stolen_keys(unit, status, head)? {
             findings.push(Finding::key_doubted(key.name.as_str()));
         }
-        if let Some(review) = sheet.asked_by {
+        if let Some(review) = status.asked_by {
             findings.push(Finding::asked(&self.review_reason(review)?));
         }
-        if let Some(review) = sheet.held_by {
+        if let Some(review) = status.held_by {
             findings.push(Finding::held_by_review(&self.review_reason(review)?));
         }
-        if let Some(close) = self.missed_close(sheet)? {
+        if let Some(close) = self.close_if_late(status)? {
             findings.push(Finding::late_report(head.figures.get(), close.get()));
         }
         Ok(findings)
@@ -223,7 +225,7 @@ impl<T: Tables> View<'_, T> {
                     findings.push(ComparedFinding::with_units(finding, Vec::new()));
                 }
                 RivalStanding::Differs => {
-                    let figures = rows::worksheet_of(self.tables, index)?.completed(rules);
+                    let figures = rows::leaf_figures(self.tables, index)?.completed(rules);
                     let differences = caucus::differences(rules, head, &figures);
                     let finding = Finding::rival_differs(differences.clone());
                     findings.push(ComparedFinding::with_differences(finding, differences));
@@ -245,10 +247,10 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The stolen keys that signed the head, a record that would confirm it, or a review of it.
-    fn doubted_keys(
+    fn stolen_keys(
         &self,
         unit: &Unit,
-        sheet: &SheetRow,
+        status: &StatusRow,
         head: &HeadRow,
     ) -> Result<BTreeSet<KeyReference>, Fault> {
         let mut keys: BTreeSet<KeyReference> =
@@ -260,7 +262,7 @@ impl<T: Tables> View<'_, T> {
         }
         let attests = rows::attests(self.tables, &unit.id)?;
         keys.extend(attests.into_iter().map(|(signer, _)| signer.key));
-        for (_, review) in &sheet.settled {
+        for (_, review) in &status.settlements {
             keys.extend(second_entry::signers_of_leaf(self.tables, *review)?);
         }
         let mut doubted = BTreeSet::new();
@@ -273,8 +275,8 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The close, if the head's figures came after it. An adopted recanvass or recount is not a report, and never late.
-    pub(super) fn missed_close(&self, sheet: &SheetRow) -> Result<Option<LeafIndex>, Fault> {
-        let Some(row) = &sheet.head else {
+    pub(super) fn close_if_late(&self, status: &StatusRow) -> Result<Option<LeafIndex>, Fault> {
+        let Some(row) = &status.head else {
             return Ok(None);
         };
         Ok(match row.origin {

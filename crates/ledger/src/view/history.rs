@@ -49,7 +49,7 @@ impl<T: Tables> View<'_, T> {
     /// The figures that counted while this was a unit's head: those of its leaf, or of the record that a review took.
     pub fn figures_of(&self, head: &Head) -> Result<Option<Worksheet>, Fault> {
         let Head { index, hash, .. } = *head;
-        let leaf = rows::parsed_ref(self.tables, &LeafRef { index, hash })?;
+        let leaf = rows::parsed_leaf_ref(self.tables, &LeafRef { index, hash })?;
         let Some(unit) = leaf.unit() else {
             return Ok(None);
         };
@@ -62,7 +62,7 @@ impl<T: Tables> View<'_, T> {
         };
         let taken = rows::LEAF_HASHES.get(self.tables, &taken)?;
         let taken =
-            taken.map(|index| self.complete_sheet(unit, rows::worksheet_of(self.tables, index)?));
+            taken.map(|index| self.complete_sheet(unit, rows::leaf_figures(self.tables, index)?));
         taken.transpose()
     }
 
@@ -103,7 +103,7 @@ impl<T: Tables> View<'_, T> {
     pub fn own_trail(&self, id: &UnitId) -> Result<Vec<LeafChange>, Fault> {
         let mut unit_changes = Vec::new();
         for change in self.trail(id)? {
-            let leaf = rows::parsed_ref(self.tables, &change.leaf)?;
+            let leaf = rows::parsed_leaf_ref(self.tables, &change.leaf)?;
             if leaf.unit().is_none_or(|unit| unit == id) {
                 unit_changes.push(change);
             }
@@ -115,10 +115,10 @@ impl<T: Tables> View<'_, T> {
     pub fn entered_report(&self, id: &UnitId) -> Result<Option<(LeafRef, bool)>, Fault> {
         for index in rows::unit_trail(self.tables, id)?.into_iter().rev() {
             let leaf = rows::leaf_ref(self.tables, index)?;
-            if let Leaf::Submission(report) = &*rows::parsed_ref(self.tables, &leaf)?
+            if let Leaf::Submission(report) = &*rows::parsed_leaf_ref(self.tables, &leaf)?
                 && report.unit == *id
             {
-                let head = rows::sheet(self.tables, id)?.head;
+                let head = rows::status(self.tables, id)?.head;
                 let is_current = head.is_some_and(|head| head.figures == index);
                 return Ok(report.channel.map(|_| (leaf, is_current)));
             }

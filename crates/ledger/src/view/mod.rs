@@ -1,23 +1,23 @@
 //! Typed reads of the state. A view borrows the tables; it changes and caches nothing.
 
-mod acts;
+mod act_checks;
 mod amendments;
 mod certification;
 mod contest;
-mod contrary;
-mod doubt;
+mod contrary_records;
+mod delegate_worth;
+mod doubtful_sheets;
 mod embargo;
-mod exceptions;
 mod findings;
 mod history;
 mod membership;
 mod paper;
 mod recovery;
-mod released;
+mod released_results;
 mod scenario;
+mod scope_exceptions;
 mod summary;
 mod unit;
-mod worth;
 
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -37,22 +37,22 @@ use receipt::{Manifest, ShortCode, VoucherCode};
 
 pub use amendments::AmendView;
 pub use certification::Certification;
-pub use contrary::{ContraryRecord, RecordKind};
+pub use contrary_records::{ContraryRecord, RecordKind};
+pub use delegate_worth::Worth;
 pub use embargo::Reach;
-pub use exceptions::Exception;
 pub use findings::{ComparedFinding, FindingState, UnitFinding};
 pub use history::LeafChange;
 pub use membership::Membership;
 pub use paper::{Paper, PaperState};
 pub use recovery::Recovery;
-pub use released::{Coverage, GateView, ReleasedResults};
+pub use released_results::{Coverage, GateView, ReleasedResults};
 pub use scenario::Scenario;
+pub use scope_exceptions::Exception;
 pub use summary::UnitSummary;
 pub use unit::{
     AttestStanding, AttestView, CountAgainView, DisputeView, HeadSource, Mark, Marks, OpenUnit,
     RivalView, UnitView,
 };
-pub use worth::Worth;
 
 use crate::apply_error::ApplyError;
 use crate::changes::EMPTY_DIGEST;
@@ -211,17 +211,17 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// A unit's head.
     pub fn head(&self, unit: &UnitId) -> Result<Option<Head>, Fault> {
-        Ok(rows::sheet(self.tables, unit)?.head())
+        Ok(rows::status(self.tables, unit)?.head())
     }
 
     /// Whether a chair's next report would wait for reviewers instead of counting at once.
     pub fn is_settled(&self, unit: &Unit) -> Result<bool, Fault> {
-        crate::submit::is_settled(self.tables, unit, &rows::sheet(self.tables, &unit.id)?)
+        crate::submit::is_settled(self.tables, unit, &rows::status(self.tables, &unit.id)?)
     }
 
     /// A unit's standing.
     pub fn standing(&self, unit: &UnitId) -> Result<Standing, Fault> {
-        Ok(rows::sheet(self.tables, unit)?.standing())
+        Ok(rows::status(self.tables, unit)?.standing())
     }
 
     /// Every unit of the roster in force, ascending by id.
@@ -244,7 +244,7 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// The sums of all heads that count on this basis. Those of a whole election with contests count only units.
     pub fn totals(&self, basis: Basis) -> Result<Totals, Fault> {
-        totals::read(self.tables, (self.contest, basis))
+        totals::read_sums(self.tables, (self.contest, basis))
     }
 
     /// The raw results on this basis. `None` before the first manifest. This reads the sums of counties and pools, never
@@ -438,7 +438,7 @@ impl<'a, T: Tables> View<'a, T> {
         let mut unit_keys = keys.filter(|(_, row)| {
             let is_of_unit = |place: &Place| matches!(place, Place::Slot { .. });
             row.grants.iter().any(|grant| is_of_unit(&grant.place))
-                && keys::public_part(&row.vkey.text) == Some(public_key.as_str())
+                && keys::public_key_text(&row.vkey.text) == Some(public_key.as_str())
         });
         Ok(unit_keys.next().map(|(key, _)| key))
     }

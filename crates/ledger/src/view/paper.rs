@@ -12,7 +12,7 @@ use merkle::LeafIndex;
 use receipt::leaf::{Channel, KeyReference, Leaf};
 
 use super::View;
-use crate::rows::{self, SheetRow, Signer};
+use crate::rows::{self, Signer, StatusRow};
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
 
@@ -77,24 +77,24 @@ impl<T: Tables> View<'_, T> {
         let Some(rules) = rows::rules(self.tables)? else {
             return Ok(paper);
         };
-        let sheet = rows::sheet(self.tables, &unit.id)?;
-        let head = sheet.head.as_ref();
-        let figures = head.map(|head| rows::figures_of(self.tables, head));
+        let status = rows::status(self.tables, &unit.id)?;
+        let head = status.head.as_ref();
+        let figures = head.map(|head| rows::head_figures(self.tables, head));
         let figures = figures.transpose()?;
         let mut comparisons = Vec::new();
-        for index in self.trusted_records(unit, &sheet)? {
+        for index in self.trusted_records(unit, &status)? {
             let leaf = rows::parsed_leaf(self.tables, index)?;
             comparisons.push((index, compare(&leaf, figures.as_ref(), unit, &rules)));
         }
         let agreed_before_review = |(index, it): &(LeafIndex, _)| {
             matches!(it, Some((Channel::Paper, Comparison::Equal)))
-                && Some(*index) < sheet.accepted_by
+                && Some(*index) < status.accepted_by
         };
         let is_mistyped = comparisons.iter().any(agreed_before_review);
         for (index, comparison) in comparisons.into_iter().rev() {
             let (state, overruled_by) = match comparison {
                 Some((Channel::Paper, Comparison::Differs(code))) => {
-                    match self.accepted_after(&sheet, code, index)? {
+                    match self.accepted_after(&status, code, index)? {
                         Some(_) if is_mistyped => continue,
                         Some(review) => (PaperState::Overruled, Some(review)),
                         None => (PaperState::Differs, None),
@@ -117,10 +117,10 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The leaves of the current figures, the rivals and the second entries, ascending, without those of stolen keys.
-    fn trusted_records(&self, unit: &Unit, sheet: &SheetRow) -> Result<Vec<LeafIndex>, Fault> {
+    fn trusted_records(&self, unit: &Unit, status: &StatusRow) -> Result<Vec<LeafIndex>, Fault> {
         let keys = |signers: &[Signer]| second_entry::keys_of(signers).cloned().collect();
         let mut signers = self.newest_sheet_entries(&unit.id)?;
-        if let Some(head) = &sheet.head {
+        if let Some(head) = &status.head {
             signers
                 .entry(head.figures)
                 .or_insert_with(|| keys(&head.signers));
@@ -160,11 +160,11 @@ impl<T: Tables> View<'_, T> {
     /// The review that settled `code` after `record` arrived, unless a stolen key signed it.
     pub(super) fn accepted_after(
         &self,
-        sheet: &SheetRow,
+        status: &StatusRow,
         code: FindingCode,
         record: LeafIndex,
     ) -> Result<Option<LeafIndex>, Fault> {
-        let Some(review) = sheet.settled_by(code).filter(|review| *review > record) else {
+        let Some(review) = status.settled_by(code).filter(|review| *review > record) else {
             return Ok(None);
         };
         Ok(self.theft_revocation(review)?.is_none().then_some(review))

@@ -11,7 +11,7 @@ use caucus::{
 };
 use merkle::LeafIndex;
 
-use super::{Certification, View, doubt};
+use super::{Certification, View, doubtful_sheets};
 use crate::outcome::Head;
 use crate::rows;
 use crate::tables::{Fault, Table, Tables, corrupt};
@@ -25,7 +25,7 @@ pub struct Scenario {
     scale: Scale,
     totals: Totals,
     withdrawn: Vec<(GroupId, LeafIndex)>,
-    doubted_sheets: BTreeMap<UnitId, (Unit, Worksheet)>,
+    doubtful_sheets: BTreeMap<UnitId, (Unit, Worksheet)>,
 }
 
 impl Scenario {
@@ -39,8 +39,8 @@ impl Scenario {
         let sdes = |(unit, sheet): &(Unit, Worksheet)| {
             caucus::unit_sdes(unit, sheet, totals, roster, rules)
         };
-        let sdes: Vec<_> = self.doubted_sheets.values().map(sdes).collect();
-        let sheets = self.doubted_sheets.values().zip(&sdes);
+        let sdes: Vec<_> = self.doubtful_sheets.values().map(sdes).collect();
+        let sheets = self.doubtful_sheets.values().zip(&sdes);
         let sheets = sheets.map(|((unit, sheet), sdes)| (unit, sdes, sheet));
         Ranking::of_contest((rules, roster), &results, &withdrawn, sheets)
     }
@@ -73,17 +73,19 @@ impl Scenario {
             let added = self.totals.add(unit, &sheet, rules, roster, scale);
             added.map_err(|_| MISSING_SHEET)?;
         }
-        self.doubted_sheets.remove(&unit.id);
+        self.doubtful_sheets.remove(&unit.id);
         Ok(true)
     }
 
     /// Puts a unit's whole sheet in doubt, or with `None` ends the doubt. Returns whether that is a change.
     fn set_doubt(&mut self, unit: &Unit, sheet: Option<Worksheet>) -> bool {
         let Some(sheet) = sheet.and_then(|it| it.part(&self.rules)) else {
-            return self.doubted_sheets.remove(&unit.id).is_some();
+            return self.doubtful_sheets.remove(&unit.id).is_some();
         };
         let entry = (unit.clone(), sheet);
-        self.doubted_sheets.insert(unit.id.clone(), entry).is_none()
+        self.doubtful_sheets
+            .insert(unit.id.clone(), entry)
+            .is_none()
     }
 }
 
@@ -100,14 +102,14 @@ impl<T: Tables> View<'_, T> {
         let mut scenario = Scenario {
             totals: totals.map_err(|_| MISSING_SHEET)?,
             withdrawn: self.withdrawals()?,
-            doubted_sheets: BTreeMap::new(),
+            doubtful_sheets: BTreeMap::new(),
             roster: Arc::clone(&roster),
             rules,
             scale,
         };
         for unit in roster.precincts() {
             if self.includes_unit(unit)? && self.is_in_doubt(unit)? {
-                scenario.set_doubt(unit, self.sheet_of(self.head(&unit.id)?)?);
+                scenario.set_doubt(unit, self.figures_of_optional(self.head(&unit.id)?)?);
             }
         }
         Ok(Some(scenario))
@@ -118,13 +120,16 @@ impl<T: Tables> View<'_, T> {
         scenario.withdrawn.retain(|(_, index)| *index != leaf);
         let mut changed = Vec::new();
         let changes = self.unit_changes(leaf)?.into_iter();
-        for change in changes.filter(doubt::may_change_doubt) {
+        for change in changes.filter(doubtful_sheets::may_change_doubt) {
             let unit = rows::known_unit(self.tables, &change.unit)?;
             let Some(unit) = unit.filter(|it| !scenario.roster.is_test_line(it)) else {
                 continue;
             };
             let old_head = change.before.head;
-            let (before, after) = (self.sheet_of(old_head)?, self.sheet_of(change.after.head)?);
+            let (before, after) = (
+                self.figures_of_optional(old_head)?,
+                self.figures_of_optional(change.after.head)?,
+            );
             let has_changed = scenario.exchange(&unit, after.as_ref(), before.as_ref())?;
             let in_doubt = old_head.map(|head| self.was_in_doubt(&unit, &head, leaf));
             let was_in_doubt = in_doubt.transpose()? == Some(true);
@@ -168,14 +173,19 @@ impl<T: Tables> View<'_, T> {
     fn changes_figures(&self, leaf: LeafIndex) -> Result<bool, Fault> {
         for change in self.unit_changes(leaf)? {
             let (before, after) = (change.before.head, change.after.head);
-            if before != after && self.sheet_of(before)? != self.sheet_of(after)? {
+            if before != after
+                && self.figures_of_optional(before)? != self.figures_of_optional(after)?
+            {
                 return Ok(true);
             }
         }
         Ok(false)
     }
 
-    pub(super) fn sheet_of(&self, head: Option<Head>) -> Result<Option<Worksheet>, Fault> {
+    pub(super) fn figures_of_optional(
+        &self,
+        head: Option<Head>,
+    ) -> Result<Option<Worksheet>, Fault> {
         head.map_or(Ok(None), |head| self.figures_of(&head))
     }
 }

@@ -43,14 +43,14 @@ impl<T: Tables> View<'_, T> {
         let summaries = roster.units().map(|unit| {
             let county = unit.county().and_then(|county| county_gates.get(county));
             let gate = unit_gates.get(&unit.id).or(county).copied().or(global_gate);
-            let sheet = rows::sheet(self.tables, &unit.id)?;
-            let settled = sheet.settled.iter().map(|(code, _)| code);
+            let status = rows::status(self.tables, &unit.id)?;
+            let settled = status.settlements.iter().map(|(code, _)| code);
             let settled = settled.filter(|code| !unit.is_excused_from(**code));
-            let mut errors = sheet.held_for.iter().chain(settled);
+            let mut errors = status.open_codes.iter().chain(settled);
             let is_impossible = errors.any(|code| code.is_impossible());
             Ok(UnitSummary {
                 unit,
-                standing: sheet.standing(),
+                standing: status.standing(),
                 release: gate.map_or(Release::Withheld, |(_, row)| row.release),
                 decided_by: gate.map(|(scope, row)| (scope.clone(), row.leaf)),
                 is_impossible: is_impossible && self.has_impossible_cells(unit)?,

@@ -11,10 +11,10 @@ use receipt::leaf::{Answered, KeyReference};
 use super::View;
 use super::findings::UnitFinding;
 use super::membership::Membership;
-use crate::gates;
 use crate::outcome::{Head, LeafRef};
+use crate::publish_gates;
 use crate::rows::{
-    self, CountKind, HeadOrigin, OtherRecords, Release, RivalRow, RivalStanding, SheetRow, Signer,
+    self, CountKind, HeadOrigin, RecordSet, Release, RivalRow, RivalStanding, Signer, StatusRow,
 };
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
@@ -220,9 +220,9 @@ impl<T: Tables> View<'_, T> {
 
     fn unit_view(&self, unit: Unit, membership: Membership) -> Result<UnitView, Fault> {
         let tables = self.tables;
-        let sheet = rows::sheet(tables, &unit.id)?;
-        let worksheet = match &sheet.head {
-            Some(row) => Some(rows::figures_of(tables, row)?),
+        let status = rows::status(tables, &unit.id)?;
+        let worksheet = match &status.head {
+            Some(row) => Some(rows::head_figures(tables, row)?),
             None => None,
         };
         let rules = self.shared_rules()?;
@@ -231,23 +231,23 @@ impl<T: Tables> View<'_, T> {
         let disputes = self.disputes(&unit.id)?;
         let counts_again = self.counts_again(&unit.id)?;
         Ok(UnitView {
-            standing: sheet.standing(),
-            marks: self.marks(&sheet, &disputes, &counts_again)?,
-            head: sheet.head(),
-            source: sheet.head.as_ref().map(|row| HeadSource {
+            standing: status.standing(),
+            marks: self.marks(&status, &disputes, &counts_again)?,
+            head: status.head(),
+            source: status.head.as_ref().map(|row| HeadSource {
                 origin: row.origin,
                 figures: row.figures,
                 signers: row.signers.clone(),
             }),
             recomputed: recomputed.map(|(rules, sheet)| caucus::recomputed(rules, &unit, sheet)),
-            findings: self.findings_of(&unit, &membership, &sheet, worksheet.as_ref())?,
+            findings: self.findings_of(&unit, &membership, &status, worksheet.as_ref())?,
             rivals: self.rivals(&unit.id)?,
             attests: self.attests(&unit, worksheet.as_ref())?,
-            release: gates::release_of(tables, &unit)?,
+            release: publish_gates::release_of(tables, &unit)?,
             worksheet: worksheet.zip(rules).map(|(it, rules)| it.completed(rules)),
-            held_for: sheet.held_for,
-            witnesses: sheet.confirmations,
-            accepted: sheet.accepted_by,
+            held_for: status.open_codes,
+            witnesses: status.confirmations,
+            accepted: status.accepted_by,
             disputes,
             counts_again,
             membership,
@@ -257,26 +257,26 @@ impl<T: Tables> View<'_, T> {
 
     fn marks(
         &self,
-        sheet: &SheetRow,
+        status: &StatusRow,
         disputes: &[DisputeView],
         counts_again: &[CountAgainView],
     ) -> Result<Marks, Fault> {
         let has_kind = |kind| Mark::from_bool(counts_again.iter().any(|count| count.kind == kind));
         Ok(Marks {
-            corrected: Mark::from_bool(sheet.head().is_some_and(|head| head.seq > 1)),
+            corrected: Mark::from_bool(status.head().is_some_and(|head| head.seq > 1)),
             disputed: Mark::from_bool(disputes.iter().any(|dispute| dispute.answer.is_none())),
             recanvassed: has_kind(CountKind::Recanvass),
             recounted: has_kind(CountKind::Recount),
-            late: Mark::from_bool(self.missed_close(sheet)?.is_some()),
+            late: Mark::from_bool(self.close_if_late(status)?.is_some()),
         })
     }
 
     fn rivals(&self, unit: &UnitId) -> Result<Vec<RivalView>, Fault> {
         let mut rows = Vec::new();
         for record_group in [
-            OtherRecords::Rivals,
-            OtherRecords::Superseded,
-            OtherRecords::SetAside,
+            RecordSet::Rivals,
+            RecordSet::Superseded,
+            RecordSet::VoidedOrStray,
         ] {
             rows.extend(rows::RIVALS.with_prefix(self.tables, &record_group(unit.clone()))?);
         }
@@ -336,7 +336,7 @@ impl<T: Tables> View<'_, T> {
                 leaf: LeafRef::new(index, row.hash),
                 kind: row.kind,
                 adopted: row.adopted,
-                worksheet: rows::worksheet_of(self.tables, index)?,
+                worksheet: rows::leaf_figures(self.tables, index)?,
             });
         }
         Ok(views)
@@ -353,9 +353,9 @@ impl<T: Tables> View<'_, T> {
         }
         let mut open_units = Vec::new();
         for unit in self.units()? {
-            let sheet = rows::sheet(self.tables, &unit.id)?;
+            let status = rows::status(self.tables, &unit.id)?;
             let disputes = disputed.get(&unit.id).copied().unwrap_or(0);
-            let standing = sheet.standing();
+            let standing = status.standing();
             let is_open = match standing {
                 Standing::Silent | Standing::Held => true,
                 Standing::Received | Standing::Verified => disputes > 0,
@@ -364,7 +364,7 @@ impl<T: Tables> View<'_, T> {
                 open_units.push(OpenUnit {
                     unit,
                     standing,
-                    held_for: sheet.held_for,
+                    held_for: status.open_codes,
                     disputes,
                 });
             }

@@ -7,7 +7,7 @@ use crate::draft::Draft;
 use crate::intake::AuthenticAct;
 use crate::outcome::{Effect, Outcome};
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, MAX_RIVALS, OtherRecords, RivalRow, RivalStanding};
+use crate::rows::{self, MAX_RIVALS, RecordSet, RivalRow, RivalStanding};
 use crate::tables::{Fault, Tables};
 
 /// The unit for which a note counts; `None` makes the note a stray. `has_votes`: one of its figures is not zero.
@@ -53,7 +53,7 @@ pub(crate) fn record<T: Tables>(
         standing: RivalStanding::Stray,
         signers: act.signers.clone(),
     };
-    let key = (OtherRecords::SetAside(unit.clone()), leaf.index);
+    let key = (RecordSet::VoidedOrStray(unit.clone()), leaf.index);
     draft.put(rows::RIVALS, &key, row);
     draft.add_event(unit, UnitEvent::Stray);
     draft.seal_leaf(leaf.index)?;

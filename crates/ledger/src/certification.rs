@@ -17,7 +17,7 @@ pub(crate) fn newest<T: Tables>(
         return Ok(None);
     }
     for leaf in rows::trail(tables, &Scope::All)?.into_iter().rev() {
-        if let Some((signed_at, totals)) = read_at(tables, leaf)? {
+        if let Some((signed_at, totals)) = read_certification(tables, leaf)? {
             return Ok(Some((leaf, signed_at, totals)));
         }
     }
@@ -25,7 +25,7 @@ pub(crate) fn newest<T: Tables>(
 }
 
 /// The signed time and the leaf of the totals, if the leaf `leaf` is a certification.
-pub(crate) fn read_at<T: Tables>(
+pub(crate) fn read_certification<T: Tables>(
     tables: &T,
     leaf: LeafIndex,
 ) -> Result<Option<(UnixSeconds, LeafIndex)>, Fault> {

@@ -53,7 +53,7 @@ pub fn raise_rule_level<T: Tables>(tables: &T, level: RuleLevel) -> Result<Chang
     if level.get() > rows::rule_level(tables)? {
         draft.set(rows::RULE_LEVEL, level.get().into());
     }
-    draft.seal_side()?;
+    draft.seal_side_state()?;
     Ok(draft.into_changes())
 }
 
@@ -78,12 +78,12 @@ pub(crate) fn record_refusal<T: Tables>(
     };
     if let Some(last) = refusal_count.checked_sub(1)
         && rows::REFUSED_NOTES
-            .get(draft, &(signer.key.clone(), slot_of(last)))?
+            .get(draft, &(signer.key.clone(), ring_slot(last)))?
             .is_some_and(|last_row| last_row.note == row.note)
     {
         return Ok(());
     }
-    let key = (signer.key.clone(), slot_of(refusal_count));
+    let key = (signer.key.clone(), ring_slot(refusal_count));
     draft.put(rows::REFUSED_NOTES, &key, row);
     let refusal_count = refusal_count.saturating_add(1);
     draft.put(rows::REFUSALS_BY_KEY, &signer.key, refusal_count);
@@ -91,6 +91,6 @@ pub(crate) fn record_refusal<T: Tables>(
 }
 
 /// The slot that keeps a key's n-th refused note.
-fn slot_of(number: u64) -> u8 {
+fn ring_slot(number: u64) -> u8 {
     u8::try_from(number.checked_rem(KEPT_A_KEY).unwrap_or(0)).unwrap_or(0)
 }

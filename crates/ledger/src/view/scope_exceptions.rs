@@ -9,7 +9,7 @@ use merkle::LeafIndex;
 use receipt::leaf::Scope;
 
 use super::View;
-use crate::gates;
+use crate::publish_gates;
 use crate::rows::{self, Release};
 use crate::tables::{Fault, Tables};
 
@@ -41,7 +41,7 @@ impl<T: Tables> View<'_, T> {
             self.shared_roster()?
         };
         for unit in roster.iter().flat_map(|roster| roster.units()) {
-            let gate = gates::unit_gate(self.tables, unit)?;
+            let gate = publish_gates::unit_gate(self.tables, unit)?;
             if let Some(exception) = gate.and_then(|row| exceptions.get_mut(&row.leaf))
                 && self.head(&unit.id)?.is_some()
             {

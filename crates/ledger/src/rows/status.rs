@@ -1,4 +1,4 @@
-//! The rows about a unit's sheet: its head, the submissions beside it, attestations and vouchers.
+//! The rows about a unit's status: its head, the submissions beside it, attestations and vouchers.
 
 use alloc::vec::Vec;
 
@@ -8,9 +8,9 @@ use receipt::Leaf;
 
 use super::key::Signer;
 use super::row_key::RowKey;
-use super::{ATTESTS, RIVALS, SHEETS, parsed_leaf, parsed_ref};
+use super::{ATTESTS, RIVALS, STATUSES, parsed_leaf, parsed_leaf_ref};
 use crate::apply_error::ApplyError;
-use crate::codec::{DecodeError, coded};
+use crate::codec::{DecodeError, impl_codec};
 use crate::outcome::{Head, LeafRef};
 use crate::tables::{Fault, Table, Tables, corrupt};
 
@@ -45,14 +45,14 @@ pub(crate) enum VoucherRow {
 
 /// A unit's head and everything that determines its standing.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(crate) struct SheetRow {
+pub(crate) struct StatusRow {
     pub(crate) head: Option<HeadRow>,
     /// Why the unit is under review, ascending.
-    pub(crate) held_for: Vec<FindingCode>,
+    pub(crate) open_codes: Vec<FindingCode>,
     /// Leaves of other signers that agree with the head, ascending.
     pub(crate) confirmations: Vec<LeafIndex>,
     /// The codes that reviews of this head have settled, each with the last review, ascending.
-    pub(crate) settled: Vec<(FindingCode, LeafIndex)>,
+    pub(crate) settlements: Vec<(FindingCode, LeafIndex)>,
     /// The last review whose settlements count.
     pub(crate) accepted_by: Option<LeafIndex>,
     /// The last question about this head.
@@ -60,7 +60,7 @@ pub(crate) struct SheetRow {
     /// The last review that keeps the unit under review.
     pub(crate) held_by: Option<LeafIndex>,
     /// The leaf that last changed figures which the result pages had shown.
-    pub(crate) published_change: Option<LeafIndex>,
+    pub(crate) changed_after_shown: Option<LeafIndex>,
 }
 
 /// The most rivals of one key for one unit. A chair whose correction does not fit tries a few times. More than this
@@ -97,52 +97,52 @@ pub(crate) struct AttestRow {
     pub(crate) slot: Option<Slot>,
 }
 
-coded!(struct HeadRow { head, figures, origin, signers });
-coded!(enum HeadOrigin { 0 => Submitted, 1 => Taken, 2 => Adopted });
-coded!(enum VoucherRow { 0 => Unused, 1 => Used(leaf) });
-coded!(struct RivalRow { hash, standing, signers });
-coded!(enum RivalStanding { 0 => Agrees, 1 => Differs, 2 => Superseded, 3 => Voided, 4 => Stray });
-coded!(struct AttestRow { leaf, slot });
-coded!(struct SheetRow {
+impl_codec!(struct HeadRow { head, figures, origin, signers });
+impl_codec!(enum HeadOrigin { 0 => Submitted, 1 => Taken, 2 => Adopted });
+impl_codec!(enum VoucherRow { 0 => Unused, 1 => Used(leaf) });
+impl_codec!(struct RivalRow { hash, standing, signers });
+impl_codec!(enum RivalStanding { 0 => Agrees, 1 => Differs, 2 => Superseded, 3 => Voided, 4 => Stray });
+impl_codec!(struct AttestRow { leaf, slot });
+impl_codec!(struct StatusRow {
     head,
-    held_for,
+    open_codes,
     confirmations,
-    settled,
+    settlements,
     accepted_by,
     asked_by,
     held_by,
-    published_change,
+    changed_after_shown,
 });
 
 /// The records of a unit beside its head. Superseded ones are separate, because their number is unlimited and they are
 /// never compared again. Key: the unit's id and 0x00, 0x01 or 0x02.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum OtherRecords {
+pub(crate) enum RecordSet {
     /// Reports that compete with the head. [`MAX_RIVALS`] limits their number.
     Rivals(UnitId),
     /// Reports that the head's chain names as predecessors, but that never were the head.
     Superseded(UnitId),
     /// Voided heads and strays.
-    SetAside(UnitId),
+    VoidedOrStray(UnitId),
 }
 
-impl OtherRecords {
+impl RecordSet {
     /// The group that contains a record with this standing.
     pub(crate) fn for_standing(standing: RivalStanding, unit: &UnitId) -> Self {
         match standing {
             RivalStanding::Agrees | RivalStanding::Differs => Self::Rivals(unit.clone()),
             RivalStanding::Superseded => Self::Superseded(unit.clone()),
-            RivalStanding::Voided | RivalStanding::Stray => Self::SetAside(unit.clone()),
+            RivalStanding::Voided | RivalStanding::Stray => Self::VoidedOrStray(unit.clone()),
         }
     }
 }
 
-impl RowKey for OtherRecords {
+impl RowKey for RecordSet {
     fn write_key(&self, key: &mut Vec<u8>) {
         let (unit, tag) = match self {
             Self::Rivals(unit) => (unit, 0),
             Self::Superseded(unit) => (unit, 1),
-            Self::SetAside(unit) => (unit, 2),
+            Self::VoidedOrStray(unit) => (unit, 2),
         };
         unit.write_key(key);
         key.push(tag);
@@ -153,7 +153,7 @@ impl RowKey for OtherRecords {
         match u8::read_key(key)? {
             0 => Ok(Self::Rivals(unit)),
             1 => Ok(Self::Superseded(unit)),
-            2 => Ok(Self::SetAside(unit)),
+            2 => Ok(Self::VoidedOrStray(unit)),
             _ => Err("an unknown group of records beside a head"),
         }
     }
@@ -165,17 +165,17 @@ impl RivalRow {
     }
 }
 
-impl SheetRow {
+impl StatusRow {
     /// The head in the form that outcomes and views return.
     pub(crate) fn head(&self) -> Option<Head> {
         self.head.as_ref().map(|row| row.head)
     }
 
-    /// The standing of a unit with this sheet.
+    /// The standing of a unit with this status.
     pub(crate) fn standing(&self) -> Standing {
         if self.head.is_none() {
             Standing::Silent
-        } else if !self.held_for.is_empty() {
+        } else if !self.open_codes.is_empty() {
             Standing::Held
         } else if self.confirmations.is_empty() && self.accepted_by.is_none() {
             Standing::Received
@@ -186,38 +186,38 @@ impl SheetRow {
 
     /// The last review of this head that settled a code, if one did.
     pub(crate) fn settled_by(&self, code: FindingCode) -> Option<LeafIndex> {
-        let settlement = self.settled.iter().find(|(it, _)| *it == code);
+        let settlement = self.settlements.iter().find(|(it, _)| *it == code);
         settlement.map(|(_, review)| *review)
     }
 
     /// Settles a code by a review of this head.
     pub(crate) fn settle(&mut self, code: FindingCode, review: LeafIndex) {
-        self.settled.retain(|(it, _)| *it != code);
-        self.settled.push((code, review));
-        self.settled.sort_unstable();
+        self.settlements.retain(|(it, _)| *it != code);
+        self.settlements.push((code, review));
+        self.settlements.sort_unstable();
     }
 }
 
-pub(crate) fn sheet<T: Tables>(tables: &T, unit: &UnitId) -> Result<SheetRow, Fault> {
-    Ok(SHEETS.get(tables, unit)?.unwrap_or_default())
+pub(crate) fn status<T: Tables>(tables: &T, unit: &UnitId) -> Result<StatusRow, Fault> {
+    Ok(STATUSES.get(tables, unit)?.unwrap_or_default())
 }
 
-/// The sheet and head of a unit whose head is the leaf `expected`. Refuses an act about another leaf as stale.
+/// The status and head of a unit whose head is the leaf `expected`. Refuses an act about another leaf as stale.
 pub(crate) fn require_head<T: Tables>(
     tables: &T,
     unit: &UnitId,
     expected: LeafHash,
-) -> Result<(SheetRow, HeadRow), ApplyError> {
-    let sheet = sheet(tables, unit)?;
-    let head = sheet.head.clone().filter(|row| row.head.hash == expected);
+) -> Result<(StatusRow, HeadRow), ApplyError> {
+    let status = status(tables, unit)?;
+    let head = status.head.clone().filter(|row| row.head.hash == expected);
     let head = head.ok_or(Refusal::Stale)?;
-    Ok((sheet, head))
+    Ok((status, head))
 }
 
 /// The unit's head, which every outcome about a unit includes.
 pub(crate) fn head_of<T: Tables>(tables: &T, unit: Option<&UnitId>) -> Result<Option<Head>, Fault> {
     match unit {
-        Some(unit) => Ok(sheet(tables, unit)?.head()),
+        Some(unit) => Ok(status(tables, unit)?.head()),
         None => Ok(None),
     }
 }
@@ -227,7 +227,7 @@ pub(crate) fn rivals<T: Tables>(
     tables: &T,
     unit: &UnitId,
 ) -> Result<Vec<(LeafIndex, RivalRow)>, Fault> {
-    RIVALS.with_prefix(tables, &OtherRecords::Rivals(unit.clone()))
+    RIVALS.with_prefix(tables, &RecordSet::Rivals(unit.clone()))
 }
 
 /// A unit's strays, ascending by leaf.
@@ -235,7 +235,7 @@ pub(crate) fn strays<T: Tables>(
     tables: &T,
     unit: &UnitId,
 ) -> Result<Vec<(LeafIndex, RivalRow)>, Fault> {
-    let mut rows = RIVALS.with_prefix(tables, &OtherRecords::SetAside(unit.clone()))?;
+    let mut rows = RIVALS.with_prefix(tables, &RecordSet::VoidedOrStray(unit.clone()))?;
     rows.retain(|(_, row)| row.standing == RivalStanding::Stray);
     Ok(rows)
 }
@@ -251,21 +251,21 @@ pub(crate) fn attests<T: Tables>(
 }
 
 /// The figures that count for a unit. Every cell has a value.
-pub(crate) fn figures_of<T: Tables>(tables: &T, head: &HeadRow) -> Result<Worksheet, Fault> {
+pub(crate) fn head_figures<T: Tables>(tables: &T, head: &HeadRow) -> Result<Worksheet, Fault> {
     let Head { index, hash, .. } = head.head;
     if head.figures == index {
-        worksheet(&*parsed_ref(tables, &LeafRef { index, hash })?)
+        require_figures(&*parsed_leaf_ref(tables, &LeafRef { index, hash })?)
     } else {
-        worksheet_of(tables, head.figures)
+        leaf_figures(tables, head.figures)
     }
 }
 
 /// The figures of a leaf that is a head or a rival.
-pub(crate) fn worksheet_of<T: Tables>(tables: &T, index: LeafIndex) -> Result<Worksheet, Fault> {
-    worksheet(&*parsed_leaf(tables, index)?)
+pub(crate) fn leaf_figures<T: Tables>(tables: &T, index: LeafIndex) -> Result<Worksheet, Fault> {
+    require_figures(&*parsed_leaf(tables, index)?)
 }
 
-fn worksheet(leaf: &Leaf) -> Result<Worksheet, Fault> {
+fn require_figures(leaf: &Leaf) -> Result<Worksheet, Fault> {
     let what = "a head or rival is a leaf without figures";
     let fault = corrupt(Table::UnitSheet, what);
     leaf.worksheet().ok_or(fault)

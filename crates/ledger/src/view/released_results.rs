@@ -12,7 +12,7 @@ use super::View;
 use crate::assess::sums::CountedHead;
 use crate::rows::{self, Area, GateRow, Release};
 use crate::tables::{Fault, Table, Tables, corrupt};
-use crate::{gates, totals};
+use crate::{publish_gates, totals};
 
 /// The act that decides about a scope.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -56,7 +56,7 @@ impl<T: Tables> View<'_, T> {
     /// Whether the result pages may show a unit's figures. `None` if it is not on the roster in force.
     pub fn released(&self, id: &UnitId) -> Result<Option<Release>, Fault> {
         match rows::UNITS.get(self.tables, id)? {
-            Some(unit) => gates::release_of(self.tables, &unit).map(Some),
+            Some(unit) => publish_gates::release_of(self.tables, &unit).map(Some),
             None => Ok(None),
         }
     }
@@ -65,9 +65,9 @@ impl<T: Tables> View<'_, T> {
     pub fn gate(&self, scope: &Scope) -> Result<GateView, Fault> {
         let row = match scope {
             Scope::All => rows::GATES.get(self.tables, scope)?,
-            Scope::County(county) => gates::county_gate(self.tables, county)?,
+            Scope::County(county) => publish_gates::county_gate(self.tables, county)?,
             Scope::Unit(id) => match rows::UNITS.get(self.tables, id)? {
-                Some(unit) => gates::unit_gate(self.tables, &unit)?,
+                Some(unit) => publish_gates::unit_gate(self.tables, &unit)?,
                 None => rows::GATES.get(self.tables, scope)?,
             },
         };
@@ -124,7 +124,9 @@ impl<T: Tables> View<'_, T> {
         }
         let mut contests = Vec::new();
         for contest_rules in rules.parts() {
-            let released = self.with_rules(contest_rules).released_results(basis)?;
+            let released = self
+                .of_contest_rules(contest_rules)
+                .released_results(basis)?;
             contests.extend(released.map(|released| (contest_rules, released.results)));
         }
         Ok(Results::of_parts(basis, contests))
@@ -184,7 +186,7 @@ impl<T: Tables> View<'_, T> {
         }
         let mut counties = BTreeMap::new();
         for county in inputs.roster.counties() {
-            let gate = gate_release(gates::county_gate(self.tables, &county.id)?);
+            let gate = gate_release(publish_gates::county_gate(self.tables, &county.id)?);
             if gate == Release::Withheld {
                 totals.counties.remove(&county.id);
             }
@@ -206,7 +208,7 @@ impl<T: Tables> View<'_, T> {
                 self.apply_unit_override(&mut sums, basis, &unit, row.release, inputs)?;
             }
         }
-        totals::share_attendance(self.tables, &mut sums)?;
+        totals::use_whole_pool_attendance(self.tables, &mut sums)?;
         Ok(sums)
     }
 
@@ -220,12 +222,12 @@ impl<T: Tables> View<'_, T> {
         inputs: &ResultInputs,
     ) -> Result<(), Fault> {
         let (roster, rules, scale) = (&inputs.roster, &inputs.rules, &inputs.scale);
-        let sheet = rows::sheet(self.tables, &unit.id)?;
-        let Some(head) = &sheet.head else {
+        let status = rows::status(self.tables, &unit.id)?;
+        let Some(head) = &status.head else {
             return Ok(());
         };
-        let worksheet = rows::figures_of(self.tables, head)?;
-        let head = CountedHead::new(unit, &worksheet, sheet.standing());
+        let worksheet = rows::head_figures(self.tables, head)?;
+        let head = CountedHead::new(unit, &worksheet, status.standing());
         let Some((_, counts)) = head.contribution(basis, rules) else {
             return Ok(());
         };

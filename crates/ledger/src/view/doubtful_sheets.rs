@@ -17,11 +17,11 @@ use crate::{rows, second_entry};
 impl<T: Tables> View<'_, T> {
     /// Whether a unit's current figures in this view's contest are in doubt.
     pub fn is_in_doubt(&self, unit: &Unit) -> Result<bool, Fault> {
-        let row = rows::sheet(self.tables, &unit.id)?;
-        let Some(head) = row.head() else {
+        let status = rows::status(self.tables, &unit.id)?;
+        let Some(head) = status.head() else {
             return Ok(false);
         };
-        let is_held = row.held_for.iter().any(|code| code.is_impossible());
+        let is_held = status.open_codes.iter().any(|code| code.is_impossible());
         let end = LeafIndex::new(u64::MAX);
         Ok(is_held && self.has_open_contradiction(unit)?
             || self.has_too_many_ballots(unit, &head, end)?)

@@ -9,7 +9,7 @@ use merkle::LeafIndex;
 use receipt::leaf::{Answered, Channel, Leaf};
 
 use super::View;
-use crate::rows::{self, SheetRow};
+use crate::rows::{self, StatusRow};
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
 
@@ -80,7 +80,7 @@ impl ContraryRecord {
 
 /// What decides whether a unit's records are settled.
 struct UnitHistory {
-    sheet: SheetRow,
+    status: StatusRow,
     /// The leaves that changed its head, and whether reviewers or registrars signed each.
     head_changes: Vec<(LeafIndex, bool)>,
     /// The reports and second entries that are compared with the head.
@@ -162,7 +162,7 @@ impl<T: Tables> View<'_, T> {
         let (Some(rules), true) = (self.shared_rules()?, self.includes_unit(unit)?) else {
             return Ok(Vec::new());
         };
-        let (mut records, counted) = (Vec::new(), self.sheet_of(self.head(&unit.id)?)?);
+        let (mut records, counted) = (Vec::new(), self.figures_of_optional(self.head(&unit.id)?)?);
         for leaf in &trail {
             let content = rows::parsed_leaf(self.tables, *leaf)?;
             let Some((kind, mut cells)) =
@@ -185,7 +185,7 @@ impl<T: Tables> View<'_, T> {
             }
         }
         if !records.is_empty() {
-            let history = self.history(&unit.id, &trail)?;
+            let history = self.read_history(&unit.id, &trail)?;
             for record in &mut records {
                 self.find_settlement(record, &history)?;
             }
@@ -193,7 +193,7 @@ impl<T: Tables> View<'_, T> {
         Ok(records)
     }
 
-    fn history(&self, unit: &UnitId, trail: &[LeafIndex]) -> Result<UnitHistory, Fault> {
+    fn read_history(&self, unit: &UnitId, trail: &[LeafIndex]) -> Result<UnitHistory, Fault> {
         let (mut head_changes, mut second_entries) = (Vec::new(), Vec::new());
         for leaf in trail {
             let content = rows::parsed_leaf(self.tables, *leaf)?;
@@ -209,7 +209,7 @@ impl<T: Tables> View<'_, T> {
         let attests = rows::attests(self.tables, unit)?.into_iter().map(|it| it.1);
         let strays = rows::strays(self.tables, unit)?.into_iter();
         Ok(UnitHistory {
-            sheet: rows::sheet(self.tables, unit)?,
+            status: rows::status(self.tables, unit)?,
             head_changes,
             compared_leaves: rivals.chain(attests).collect(),
             strays: strays.map(|it| it.0).collect(),
@@ -258,10 +258,10 @@ impl<T: Tables> View<'_, T> {
                 } else {
                     FindingCode::AttestDiffers
                 };
-                let head = history.sheet.head().map(|it| it.index);
+                let head = history.status.head().map(|it| it.index);
                 if history.compared_leaves.contains(&leaf) {
-                    let accepted = self.accepted_after(&history.sheet, code, leaf)?;
-                    accepted.or_else(|| head.filter(|_| !history.sheet.held_for.contains(&code)))
+                    let accepted = self.accepted_after(&history.status, code, leaf)?;
+                    accepted.or_else(|| head.filter(|_| !history.status.open_codes.contains(&code)))
                 } else {
                     let replacement = self.next_entry(leaf, &history.second_entries)?;
                     replacement.or(next_change).or(head)

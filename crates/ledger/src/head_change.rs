@@ -6,8 +6,8 @@ use merkle::LeafIndex;
 use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::draft::Draft;
-use crate::gates;
-use crate::rows::{self, HeadRow, OtherRecords, RivalStanding, SheetRow};
+use crate::publish_gates;
+use crate::rows::{self, HeadRow, RecordSet, RivalStanding, StatusRow};
 use crate::tables::{Fault, Tables};
 
 /// Which rivals are compared with the new head as if they had just arrived. Each other rival keeps the unit under
@@ -25,8 +25,8 @@ pub(crate) enum ReviewedRivals {
 pub(crate) struct HeadChange<'c> {
     pub(crate) unit: &'c Unit,
     pub(crate) rules: &'c Rules,
-    /// The unit's sheet before the change.
-    pub(crate) old_sheet: SheetRow,
+    /// The unit's status before the change.
+    pub(crate) old_status: StatusRow,
     /// The new head; `None` leaves the unit without a report.
     pub(crate) head: Option<HeadRow>,
     /// The new head's figures, if the caller has them.
@@ -40,32 +40,32 @@ impl HeadChange<'_> {
     /// Replaces the head and settles the unit.
     pub(crate) fn apply<T: Tables>(self, draft: &mut Draft<'_, T>) -> Result<(), ApplyError> {
         self.reset_reviewed_rivals(draft)?;
-        let old_sheet = self.old_sheet;
+        let old_status = self.old_status;
         // Whether the old figures were shown matters only now. A first head needs no lookup.
-        let was_published = match old_sheet.head() {
-            Some(old_head) => gates::was_shown(draft, self.unit, old_head.index)?,
+        let was_published = match old_status.head() {
+            Some(old_head) => publish_gates::was_shown(draft, self.unit, old_head.index)?,
             None => false,
         };
-        let lifted_by = old_sheet.settled_by(FindingCode::HeldByReview);
-        let new_sheet = SheetRow {
+        let lifted_by = old_status.settled_by(FindingCode::HeldByReview);
+        let new_status = StatusRow {
             head: self.head,
             // A reviewer's question is about the old head and ends with it. A reviewer's hold ends only when a
             // reviewer settles it.
-            held_by: old_sheet.held_by.filter(|hold| lifted_by < Some(*hold)),
-            published_change: if was_published {
+            held_by: old_status.held_by.filter(|hold| lifted_by < Some(*hold)),
+            changed_after_shown: if was_published {
                 Some(self.leaf)
             } else {
-                old_sheet.published_change
+                old_status.changed_after_shown
             },
-            ..SheetRow::default()
+            ..StatusRow::default()
         };
-        assess::update(draft, self.unit, self.rules, new_sheet, self.figures)
+        assess::update_unit(draft, self.unit, self.rules, new_status, self.figures)
     }
 
     fn reset_reviewed_rivals<T: Tables>(&self, draft: &mut Draft<'_, T>) -> Result<(), Fault> {
         let review_leaf = match self.reviewed_rivals {
             ReviewedRivals::All => Some(self.leaf),
-            ReviewedRivals::Accepted => self.old_sheet.settled_by(FindingCode::RivalDiffers),
+            ReviewedRivals::Accepted => self.old_status.settled_by(FindingCode::RivalDiffers),
         };
         let Some(review_leaf) = review_leaf else {
             return Ok(());
@@ -73,7 +73,7 @@ impl HeadChange<'_> {
         for (index, mut rival) in rows::rivals(draft, &self.unit.id)? {
             if index < review_leaf && rival.standing == RivalStanding::Differs {
                 rival.standing = RivalStanding::Agrees;
-                let key = (OtherRecords::Rivals(self.unit.id.clone()), index);
+                let key = (RecordSet::Rivals(self.unit.id.clone()), index);
                 draft.put(rows::RIVALS, &key, rival);
             }
         }

@@ -41,7 +41,7 @@ impl<T: Tables> View<'_, T> {
     /// The newest leaf that the signers of an act should have seen, and had not, such as a hold or a certification. With
     /// safeguards the act is then refused as stale.
     pub fn overtaking(&self, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
-        staleness::overtaking(self.tables, act)
+        staleness::overtaking_leaf(self.tables, act)
     }
 
     /// Whether a certification is refused as stale, because its time precedes its totals.

@@ -30,17 +30,17 @@ struct Person<'k> {
 
 /// Which release named a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Naming {
+enum NameScheme {
     Desk,
     Person,
 }
 
-fn parse_person(name: &KeyName) -> Option<(Person<'_>, Naming)> {
+fn parse_person(name: &KeyName) -> Option<(Person<'_>, NameScheme)> {
     let mut parts = name.as_str().splitn(3, '/');
     let (election, kind, number) = (parts.next()?, parts.next()?, parts.next()?);
     let naming = match kind {
-        "desk" => Naming::Desk,
-        "person" => Naming::Person,
+        "desk" => NameScheme::Desk,
+        "person" => NameScheme::Person,
         _ => return None,
     };
     let is_number = !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit());
@@ -55,7 +55,7 @@ pub(crate) fn is_same_person(one: &KeyReference, other: &KeyReference) -> bool {
     }
     match (parse_person(&one.name), parse_person(&other.name)) {
         (Some((one, naming)), Some((other, other_naming))) => {
-            one == other && (naming, other_naming) != (Naming::Desk, Naming::Desk)
+            one == other && (naming, other_naming) != (NameScheme::Desk, NameScheme::Desk)
         }
         (None, _) | (_, None) => false,
     }
@@ -88,7 +88,7 @@ pub(crate) fn count_people<'k, T: Tables>(
 /// Refuses a second key of the older name for one person, because the two would count as two people.
 pub(crate) fn check_enrolment<T: Tables>(tables: &T, enrol: &Enrol) -> Result<(), ApplyError> {
     let name = enrol.key.name();
-    let Some((person, Naming::Desk)) = parse_person(name) else {
+    let Some((person, NameScheme::Desk)) = parse_person(name) else {
         return Ok(());
     };
     let key = KeyReference::from(&enrol.key);
