@@ -54,7 +54,7 @@ impl OpenReason {
 impl Ranking {
     /// The words while the count runs.
     pub fn words_so_far(&self) -> Vec<Sentence> {
-        self.so_far_text(("passing", "Passing so far"), ("failing", "Failing so far"))
+        self.unofficial_sentences(("passing", "Passing so far"), ("failing", "Failing so far"))
     }
 
     /// The words for figures that differ from the certified ones. `precincts` are those that have changed.
@@ -70,23 +70,28 @@ impl Ranking {
             _ => (format!("A correction in {count} precincts"), Vec::new()),
         };
         let text = format!("{cause} gives another outcome, which is not certified");
-        let mut sentences = vec![Sentence::new("corrected", [], count, text).with_further(names)];
+        let mut sentences =
+            vec![Sentence::new("corrected", [], count, text).with_further_parts(names)];
         let pass = ("would_pass", "It would pass");
         let fail = ("would_fail", "It would fail");
-        sentences.extend(self.so_far_text(pass, fail));
+        sentences.extend(self.unofficial_sentences(pass, fail));
         let winners = self.winners();
         if self.elects() && !winners.is_in_doubt {
-            let causes = self.obstacles(&winners).into_iter();
+            let causes = self.vacancy_causes(&winners).into_iter();
             sentences.extend(causes.filter(|it| it.kind != "tie_to_break"));
         }
         sentences
     }
 
-    fn so_far_text(&self, pass: (&'static str, &str), fail: (&'static str, &str)) -> Vec<Sentence> {
-        let mut sentences = self.standings_text(|line| {
+    fn unofficial_sentences(
+        &self,
+        pass: (&'static str, &str),
+        fail: (&'static str, &str),
+    ) -> Vec<Sentence> {
+        let mut sentences = self.leader_sentences(|line| {
             let (kind, text) = if line.seat == Seat::In { pass } else { fail };
             let title = self.in_favour().map(|_| Sentence::plain(kind, text));
-            let needed = self.needed_text(line, false);
+            let needed = self.threshold_sentence(line, false);
             title.into_iter().chain(needed).collect()
         });
         let units = self.being_checked().iter();
@@ -94,7 +99,7 @@ impl Ranking {
         if !units.is_empty() {
             let names = listed(&units, "and");
             let text = format!("The figures of {names} cannot be right, and decide the outcome");
-            sentences.push(Sentence::plain("cannot_be_right", &text).with_further(units));
+            sentences.push(Sentence::plain("cannot_be_right", &text).with_further_parts(units));
         }
         if self.method().is_partial() {
             // Such a count gives no seats.
@@ -114,7 +119,9 @@ impl Ranking {
     /// Whether the candidates with a seat are elected. A partial count, a poll and a vote for delegates only say who has
     /// the most votes.
     pub fn elects(&self) -> bool {
-        !self.method().is_partial() && self.measure != Measure::Answers && self.division.is_none()
+        !self.method().is_partial()
+            && self.measure != Measure::Answers
+            && self.apportionment.is_none()
     }
 
     /// Whether these figures leave the party nothing to settle.
@@ -126,7 +133,7 @@ impl Ranking {
         });
         !self.method().is_partial()
             && (is_filled || !self.elects())
-            && (has_all_delegates || self.division.is_none())
+            && (has_all_delegates || self.apportionment.is_none())
     }
 
     /// The words for certified figures: who is elected or what has passed, and what the party must still settle.
@@ -143,16 +150,21 @@ impl Ranking {
                 Some(true) => Sentence::plain("passed", "Passed"),
                 Some(false) | None => Sentence::plain("failed", "Failed"),
             };
-            return once(title).chain(self.needed_text(answer, true)).collect();
+            return once(title)
+                .chain(self.threshold_sentence(answer, true))
+                .collect();
         }
-        if self.division.is_some() {
+        if self.apportionment.is_some() {
             let has_votes = !self.first().0.is_empty();
-            let lead = has_votes.then(|| self.margin_text().unwrap_or_else(|| self.lead_text()));
+            let lead = has_votes.then(|| {
+                self.margin_sentence()
+                    .unwrap_or_else(|| self.lead_sentence())
+            });
             let sentences = self.words_of_delegates(true);
             return sentences.into_iter().chain(lead).collect();
         }
         if !self.elects() {
-            return self.most_votes_text();
+            return self.most_votes_sentences();
         }
         let elected = self.among(&winners.elected);
         let names = self.join_names(elected.clone(), "and");
@@ -163,11 +175,11 @@ impl Ranking {
         };
         let mut sentences = vec![Sentence::new(kind, elected, String::new(), text)];
         if winners.elected.len() == usize::from(self.method().seats()) {
-            sentences.extend(self.margin_text());
-            let tested = self.tested_line();
-            sentences.extend(tested.and_then(|line| self.needed_text(line, true)));
+            sentences.extend(self.margin_sentence());
+            let tested = self.threshold_line();
+            sentences.extend(tested.and_then(|line| self.threshold_sentence(line, true)));
         } else {
-            sentences.extend(self.unfilled_text(&winners));
+            sentences.extend(self.unfilled_sentences(&winners));
         }
         sentences
     }
@@ -188,10 +200,12 @@ impl Ranking {
         sentences
     }
 
-    fn most_votes_text(&self) -> Vec<Sentence> {
+    fn most_votes_sentences(&self) -> Vec<Sentence> {
         let mut sentences = self.words_so_far();
         if let Some(title) = self.most_votes_title() {
-            let margin = self.margin_text().filter(|_| self.method().seats() == 1);
+            let margin = self
+                .margin_sentence()
+                .filter(|_| self.method().seats() == 1);
             sentences.splice(..1, once(title).chain(margin));
         }
         sentences
@@ -213,11 +227,11 @@ impl Ranking {
     }
 
     /// The distance between the last seat and the next candidate.
-    fn margin_text(&self) -> Option<Sentence> {
+    fn margin_sentence(&self) -> Option<Sentence> {
         let seats = usize::from(self.method().seats());
         let Some(pair @ [last, next]) = self.candidates().get(seats.saturating_sub(1)..=seats)
         else {
-            return (seats == 1 && self.candidates().len() == 1).then(|| self.lead_text());
+            return (seats == 1 && self.candidates().len() == 1).then(|| self.lead_sentence());
         };
         let margin = last.total.minus(&next.total);
         let margin = margin.filter(|_| last.seat == Seat::In)?;
@@ -238,14 +252,14 @@ impl Ranking {
     }
 
     /// Why seats are left, and what the party must do about them.
-    fn unfilled_text(&self, winners: &Winners) -> Vec<Sentence> {
+    fn unfilled_sentences(&self, winners: &Winners) -> Vec<Sentence> {
         let seats = usize::from(self.method().seats());
         let vacant = seats.saturating_sub(winners.elected.len());
-        let mut causes = self.obstacles(winners);
-        let short = self.tested_line().filter(|it| it.seat == Seat::Short);
+        let mut causes = self.vacancy_causes(winners);
+        let short = self.threshold_line().filter(|it| it.seat == Seat::Short);
         if short.is_some() || causes.is_empty() {
             let none = || Sentence::plain("no_other_candidate", "No other candidate has a vote");
-            let needed = short.and_then(|line| self.needed_text(line, true));
+            let needed = short.and_then(|line| self.threshold_sentence(line, true));
             causes.push(needed.unwrap_or_else(none));
             let mut text = "The party must settle how to fill the open seat".to_string();
             if vacant != 1 {
@@ -257,13 +271,13 @@ impl Ranking {
         if vacant < seats {
             let text = format!("{vacant} of {seats} seats {verb} not filled");
             let summary = Sentence::new("unfilled", [], vacant.to_string(), text);
-            causes.insert(0, summary.with_further(vec![seats.to_string()]));
+            causes.insert(0, summary.with_further_parts(vec![seats.to_string()]));
         }
         causes
     }
 
     /// The tie, the withdrawals and the write-ins that leave a seat open.
-    fn obstacles(&self, winners: &Winners) -> Vec<Sentence> {
+    fn vacancy_causes(&self, winners: &Winners) -> Vec<Sentence> {
         let mut causes = Vec::new();
         let mut add = |kind, ids: &BTreeSet<GroupId>, number: String, text: String| {
             causes.push(Sentence::new(kind, self.among(ids), number, text));
@@ -296,7 +310,7 @@ impl Ranking {
     }
 
     /// A line's votes beside those that the threshold demands.
-    fn needed_text(&self, line: &Line, is_final: bool) -> Option<Sentence> {
+    fn threshold_sentence(&self, line: &Line, is_final: bool) -> Option<Sentence> {
         let (rule, threshold) = (self.method().needs()?.in_words(), self.threshold()?);
         let numbers = [line.total.floor(), threshold.base, threshold.votes];
         let [votes, base, needed] = numbers.map(|it| with_commas(&it));
@@ -325,7 +339,7 @@ impl Ranking {
             ),
         };
         let text = format!("{lead_in} {rule}, which is {needed}");
-        Some(Sentence::new(kind, [line], votes, text).with_further(vec![base, share, needed]))
+        Some(Sentence::new(kind, [line], votes, text).with_further_parts(vec![base, share, needed]))
     }
 
     /// The candidates with these ids, the best first.
@@ -355,7 +369,7 @@ impl Sentence {
             ("can_change", "can")
         };
         let counts = OpenReason::ALL.map(|it| with_commas(open.get(&it).unwrap_or(&0)));
-        Self::plain(kind, &format!("{causes} {verb} change this")).with_further(counts.into())
+        Self::plain(kind, &format!("{causes} {verb} change this")).with_further_parts(counts.into())
     }
 
     /// Says that there are open precincts, and that they cannot change an outcome.

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use crate::count::{Delegates, People};
 use crate::group_total::GroupTotal;
-use crate::recomputed::recomputed;
+use crate::recomputed_award::recomputed;
 use crate::roster::Unit;
 use crate::rules::Rules;
 use crate::standing::Standing;

@@ -10,11 +10,11 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::alignment::{Alignments, Reported};
+use crate::award_steps::Step;
 use crate::count::{Delegates, People};
 use crate::id::GroupId;
 use crate::roster::{Kind, Unit};
 use crate::rules::{AwardRules, Rules};
-use crate::steps::Step;
 use crate::tie::TieKind;
 use crate::viability::{Threshold, Viability, threshold};
 use crate::worksheet::Worksheet;

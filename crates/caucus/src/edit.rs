@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use crate::id::{ContestId, CountyId, GroupId, UnitId};
-use crate::lines::parse_name;
+use crate::line_reader::parse_name;
 use crate::roster::Roster;
 use crate::rules::Rules;
 use crate::telephone::Telephone;
@@ -106,7 +106,7 @@ impl Edit {
         fold: impl Fn(&str) -> K,
     ) -> Option<&'a GroupId> {
         let (group, folded) = (self.subject.group()?, fold(&self.text));
-        let current = peers(rules, group);
+        let current = sibling_names(rules, group);
         let former = earlier
             .iter()
             .filter_map(|applied| applied.edit.subject.group().zip(applied.before.as_ref()));
@@ -117,7 +117,7 @@ impl Edit {
 }
 
 /// The rows whose names must differ from that of `row`, with their names.
-fn peers<'a>(rules: &'a Rules, row: &GroupId) -> Vec<(&'a GroupId, &'a String)> {
+fn sibling_names<'a>(rules: &'a Rules, row: &GroupId) -> Vec<(&'a GroupId, &'a String)> {
     let scope = match ContestId::split(row).filter(|_| rules.has_contests()) {
         None => rules,
         Some((_, None)) => return rules.parts().filter_map(Rules::contest_row).collect(),

@@ -1,8 +1,8 @@
 //! Findings: facts about a sheet that contradict the rules or are worth knowing. Each has a code, a severity, and texts
 //! for the chair and for headquarters.
 //!
-//! The checks of one sheet are in `findings.rs`, those of several sheets in `cross.rs`, and those of published figures
-//! in `published.rs`. The list of codes is in `finding/codes.rs`.
+//! The checks of one sheet are in `findings.rs`, those of several sheets in `cross_checks.rs`, and those of published
+//! figures in `published_checks.rs`. The list of codes is in `finding/codes.rs`.
 
 mod codes;
 

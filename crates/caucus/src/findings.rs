@@ -1,11 +1,11 @@
 //! The checks of a single sheet.
 //!
-//! Checks that need several sheets (the same figures for two units) are in `cross.rs`. Those of published results (a
-//! worth that is no multiple of the county's ratio) are in `published.rs`.
+//! Checks that need several sheets (the same figures for two units) are in `cross_checks.rs`. Those of published
+//! results (a worth that is no multiple of the county's ratio) are in `published_checks.rs`.
 
-mod awarded;
-mod checks;
-mod districts;
+mod count_checks;
+mod delegate_checks;
+mod split_contests;
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -31,14 +31,14 @@ pub fn findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec<Findin
         let sheet = rules.of_unit(unit);
         let parts = sheet.parts();
         let found = parts.flat_map(|part| part_findings(unit, part, worksheet));
-        let across_parts = districts::split_findings(unit, sheet, worksheet);
+        let across_parts = split_contests::split_findings(unit, sheet, worksheet);
         return found.chain(across_parts).collect();
     }
     let mut findings = match rules.award() {
         Some(_) => award_findings(unit, rules, &Alignments::of(rules, worksheet)),
-        None => checks::count_findings(unit, rules, worksheet),
+        None => count_checks::count_findings(unit, rules, worksheet),
     };
-    checks::check_form(unit, rules, worksheet, &mut findings);
+    count_checks::check_form(unit, rules, worksheet, &mut findings);
     findings
 }
 
@@ -62,7 +62,7 @@ fn award_findings(unit: &Unit, rules: &Rules, counts: &Alignments) -> Vec<Findin
     let award = award_before_ties(rules, unit, counts);
     let threshold = threshold(rules, planned, counts.attendees);
     let each_gets_one = rules.award().is_some_and(AwardRules::gives_each_one);
-    let rows = rows(rules, counts);
+    let rows = group_rows(rules, counts);
     let seats = match threshold {
         Threshold::AtLeast { people: needed, .. } if each_gets_one => {
             let viable = count_viable(&rows, needed, |row| row.last);
@@ -89,13 +89,13 @@ fn award_findings(unit: &Unit, rules: &Rules, counts: &Alignments) -> Vec<Findin
         sheet.check_swaps(needed, &mut findings);
         sheet.check_alignment(needed, &mut findings);
         if sheet.awarded > Delegates::ZERO {
-            sheet.check_sums(&mut findings);
-            sheet.check_split(needed, &mut findings);
+            sheet.check_delegate_total(&mut findings);
+            sheet.check_distribution(needed, &mut findings);
         }
     } else {
-        sheet.check_single(&mut findings);
+        sheet.check_single_delegate(&mut findings);
     }
-    sheet.check_chance(&mut findings);
+    sheet.check_games_of_chance(&mut findings);
     findings
 }
 
@@ -131,7 +131,7 @@ fn count_viable(rows: &[Row<'_>], needed: People, size: impl Fn(&Row<'_>) -> Peo
 }
 
 /// The rows of all groups. Rules and columns ascend by group, so one pass over all four is enough.
-fn rows<'a>(rules: &'a Rules, counts: &Alignments) -> Vec<Row<'a>> {
+fn group_rows<'a>(rules: &'a Rules, counts: &Alignments) -> Vec<Row<'a>> {
     let mut first = counts.first.iter().peekable();
     let mut last = counts.last.iter().peekable();
     let mut awarded = counts.reported.iter().peekable();
@@ -154,7 +154,7 @@ fn advance_to<'a, T: Default>(
     cell.map_or_else(T::default, |(_, count)| count)
 }
 
-fn cells(columns: &[ColumnId], group: &GroupId) -> Vec<Cell> {
+fn group_cells(columns: &[ColumnId], group: &GroupId) -> Vec<Cell> {
     columns.iter().map(|it| Cell::of(*it, group)).collect()
 }
 
@@ -240,8 +240,11 @@ impl SheetFacts<'_> {
             let Some(target) = self.rows.iter().find(appeared) else {
                 continue;
             };
-            let mut marked = cells(&[ColumnId::FIRST, ColumnId::FINAL], source.group);
-            marked.extend(cells(&[ColumnId::FIRST, ColumnId::FINAL], target.group));
+            let mut marked = group_cells(&[ColumnId::FIRST, ColumnId::FINAL], source.group);
+            marked.extend(group_cells(
+                &[ColumnId::FIRST, ColumnId::FINAL],
+                target.group,
+            ));
             let figures = alloc::format!(
                 "{} {} to 0, {} 0 to {}",
                 source.group,
@@ -263,7 +266,7 @@ impl SheetFacts<'_> {
         for row in &self.rows {
             let (group, first, last) = (row.group, row.first, row.last);
             let mut report = |code| {
-                let marked = cells(&[ColumnId::FIRST, ColumnId::FINAL], group);
+                let marked = group_cells(&[ColumnId::FIRST, ColumnId::FINAL], group);
                 let figures = alloc::format!("first {first}, final {last}, needed {needed}");
                 findings.push(Finding::new(code, marked, figures));
             };

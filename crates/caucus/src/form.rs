@@ -131,7 +131,7 @@ impl Form {
     }
 
     /// Whether the rule file states the form. The form of Iowa 2020 is implied.
-    pub(crate) fn is_written(&self) -> bool {
+    pub(crate) fn is_explicit(&self) -> bool {
         self.column(ColumnId::ATTENDEES).is_none()
     }
 

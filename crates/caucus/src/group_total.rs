@@ -82,7 +82,7 @@ impl Sign {
         self.apply(sum.get(), count.get()).map(People::of_sum)
     }
 
-    pub(crate) fn apply_weight(self, sum: u128, weight: u128) -> Result<u128, TotalsError> {
+    pub(crate) fn apply_u128(self, sum: u128, weight: u128) -> Result<u128, TotalsError> {
         self.select(sum.checked_add(weight), sum.checked_sub(weight))
     }
 

@@ -30,13 +30,13 @@ impl Ranking {
     /// more votes than a candidate with a seat, and about national delegates.
     pub fn headline(&self) -> Vec<Sentence> {
         let mut sentences =
-            self.standings_text(|line| Vec::from_iter(self.threshold_verdict(line)));
+            self.leader_sentences(|line| Vec::from_iter(self.threshold_verdict(line)));
         sentences.extend(self.words_of_delegates(false));
         sentences
     }
 
     /// The headline, with these sentences about the line that the threshold tests.
-    pub(crate) fn standings_text(
+    pub(crate) fn leader_sentences(
         &self,
         threshold_text: impl Fn(&Line) -> Vec<Sentence>,
     ) -> Vec<Sentence> {
@@ -74,16 +74,16 @@ impl Ranking {
             Sentence::new("write_ins_ahead", trailing, String::new(), text)
         });
         let mut sentences = match self.method().seats() {
-            1 => vec![self.lead_text()],
-            seats => self.seats_text(seats.into(), seated),
+            1 => vec![self.lead_sentence()],
+            seats => self.seat_sentences(seats.into(), seated),
         };
-        sentences.extend(self.tested_line().into_iter().flat_map(threshold_text));
+        sentences.extend(self.threshold_line().into_iter().flat_map(threshold_text));
         sentences.extend(write_ins);
         sentences
     }
 
     /// The line of a race whose distance to the threshold matters most: the first that misses it, or the last with a seat.
-    pub(crate) fn tested_line(&self) -> Option<&Line> {
+    pub(crate) fn threshold_line(&self) -> Option<&Line> {
         let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Out);
         let short = seated.iter().find(|it| it.seat == Seat::Short);
         self.threshold()
@@ -106,10 +106,10 @@ impl Ranking {
     }
 
     /// Who has the seats, and how close the last one is.
-    fn seats_text(&self, seats: usize, seated: &[Line]) -> Vec<Sentence> {
+    fn seat_sentences(&self, seats: usize, seated: &[Line]) -> Vec<Sentence> {
         let all = self.candidates();
         if all.len() == 1 {
-            return vec![self.lead_text()];
+            return vec![self.lead_sentence()];
         }
         if all.len() <= seats {
             let text = format!("{} are the only candidates", self.join_names(all, "and"));
@@ -158,7 +158,7 @@ impl Ranking {
         let text = format!(
             "{verdict} to {verb}: {name} has {votes} of {base} {noun} ({share}%); {rule} is {needed}"
         );
-        Some(Sentence::new(kind, [line], votes, text).with_further(vec![base, share, needed]))
+        Some(Sentence::new(kind, [line], votes, text).with_further_parts(vec![base, share, needed]))
     }
 
     /// The headline as one text, with its full stops. It names the precincts that keep it from naming a leader.
@@ -176,7 +176,7 @@ impl Ranking {
     }
 
     /// The sentence about first place, which is not empty.
-    pub(crate) fn lead_text(&self) -> Sentence {
+    pub(crate) fn lead_sentence(&self) -> Sentence {
         let (first, margin) = self.first();
         let leader = self.join_names(first, "and");
         let pair = self.candidates().get(..2).unwrap_or_default();
@@ -238,7 +238,7 @@ impl Sentence {
         }
     }
 
-    pub(crate) fn with_further(self, further: Vec<String>) -> Self {
+    pub(crate) fn with_further_parts(self, further: Vec<String>) -> Self {
         Self { further, ..self }
     }
 }

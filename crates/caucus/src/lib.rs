@@ -37,11 +37,12 @@ extern crate alloc;
 
 mod alignment;
 mod announcement;
+mod award_steps;
 mod ballots;
 mod basis;
 mod column;
 mod count;
-mod cross;
+mod cross_checks;
 mod delegate_worth;
 mod delegates;
 mod edit;
@@ -52,40 +53,40 @@ mod group_total;
 mod headline;
 mod id;
 mod iowa;
-mod lines;
+mod line_reader;
 mod local_time;
-mod national;
+mod national_delegates;
 mod national_words;
 mod outlook;
 mod phrases;
-mod published;
+mod published_checks;
 mod ranking;
-mod recomputed;
+mod recomputed_award;
 mod refusal;
 mod results;
-mod role;
 mod roll;
 mod roster;
 mod rounded_sde;
 mod rules;
 mod scale;
 mod sde;
+mod special_groups;
 mod standing;
-mod steps;
 mod telephone;
 mod tie;
 mod totals;
 mod viability;
-mod words;
-mod worked;
+mod word_enum;
+mod worked_example;
 mod worksheet;
 
 pub use alignment::{Alignments, FinalAlignment, FirstAlignment, RecomputedAward, Reported};
 pub use announcement::OpenReason;
+pub use award_steps::{Part, Step};
 pub use basis::{Basis, BasisSheet};
 pub use column::{Cell, Column, ColumnId};
 pub use count::{Delegates, MAX_DELEGATES, MAX_WRITTEN, People, parse_number};
-pub use cross::{Difference, Prints, differences, silent_while_neighbours_report};
+pub use cross_checks::{Difference, Prints, differences, silent_while_neighbours_report};
 pub use delegate_worth::DelegateWorth;
 pub use delegates::{Award, TieToBreak, award, delegates_to_elect, permitted};
 pub use edit::{AppliedEdit, Edit, EditSubject};
@@ -98,23 +99,22 @@ pub use id::{
     BadToken, ContestId, CountyId, DistrictId, ElectionId, GroupId, PoolId, SheetId, SubmissionId,
     TOKEN_MAX, UnitId,
 };
-pub use lines::{LineError, parse_name};
+pub use line_reader::{LineError, parse_name};
 pub use local_time::LocalTime;
-pub use national::{Allocation, NationalDelegates, OpenSeats, national};
+pub use national_delegates::{Allocation, NationalDelegates, OpenSeats, national};
 pub use outlook::{
     Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Prospect, Rival,
     UnitState, can_change, delegates_can_change, outlook, prospects,
 };
 pub use phrases::{counted, counted_as, listed, marked_name, with_commas, with_full_stops};
-pub use published::{
+pub use published_checks::{
     PublishedFigure, PublishedRow, PublishedSite, changed_after_publication, published_county,
     published_empty, published_pool, published_precinct, published_site,
 };
 pub use ranking::{Line, Ranking, Seat, VotesNeeded, Winners};
-pub use recomputed::{Recomputed, recomputed};
+pub use recomputed_award::{Recomputed, recomputed};
 pub use refusal::{ReadValue, Refusal, RefusalClass, WriteValue};
 pub use results::{ResultRow, Results, unit_sdes};
-pub use role::is_answer;
 pub use roll::{Roll, RollEntry, RollKind, Slot};
 pub use roster::{County, CountyWorth, Kind, Roster, Unit};
 pub use rounded_sde::RoundedSde;
@@ -125,13 +125,13 @@ pub use rules::{
 };
 pub use scale::{Ratio, Scale, Scaled};
 pub use sde::{Sde, percent};
+pub use special_groups::is_answer;
 pub use standing::Standing;
-pub use steps::{Part, Step};
 pub use telephone::Telephone;
 pub use tie::{BadTie, Chance, MAX_TIES, Tie, TieKind};
 pub use totals::{CountyTotal, PoolTotal, PoolWeight, PrecinctsTotal, Totals};
 pub use viability::{Threshold, Viability, threshold};
-pub use worked::worked;
+pub use worked_example::worked;
 pub use worksheet::{Problem, RawRow, RawTie, RawWorksheet, Worksheet};
 
 /// The area of an outlook.

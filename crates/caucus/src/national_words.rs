@@ -8,7 +8,7 @@ use alloc::{format, vec};
 use crate::count::Delegates;
 use crate::headline::Sentence;
 use crate::id::{DistrictId, GroupId};
-use crate::national::{Division, NationalDelegates, OpenSeats, Votes};
+use crate::national_delegates::{Apportionment, NationalDelegates, OpenSeats, Votes};
 use crate::phrases::{counted_as, with_commas};
 use crate::ranking::{Line, Ranking};
 use crate::rules::Needs;
@@ -16,7 +16,7 @@ use crate::sde::Sde;
 
 /// Why seats are open.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Cause<'d> {
+enum OpenSeatCause<'d> {
     Tie(&'d [GroupId]),
     Threshold(Option<&'d DistrictId>),
     NoVotes(Option<&'d DistrictId>),
@@ -25,7 +25,11 @@ enum Cause<'d> {
 impl Ranking {
     /// Who has how many delegates, and which are open. Empty without delegates, and without a vote.
     pub fn words_of_delegates(&self, is_final: bool) -> Vec<Sentence> {
-        let Some(division) = self.division.as_ref().filter(|it| has_votes(&it.statewide)) else {
+        let Some(apportionment) = self
+            .apportionment
+            .as_ref()
+            .filter(|it| has_votes(&it.statewide))
+        else {
             return Vec::new();
         };
         let Some(delegates) = self.delegates() else {
@@ -38,8 +42,8 @@ impl Ranking {
         holders.retain(|it| delegates.of(&it.group) > Delegates::ZERO);
         holders.sort_by_key(|it| core::cmp::Reverse(delegates.of(&it.group)));
         let mut sentences =
-            Vec::from_iter(self.holders_sentence(division, &delegates, &holders, is_final));
-        sentences.extend(self.open_sentences(division, &delegates));
+            Vec::from_iter(self.holders_sentence(apportionment, &delegates, &holders, is_final));
+        sentences.extend(self.open_sentences(apportionment, &delegates));
         sentences.extend(holders.into_iter().filter(|it| it.group.has_several_people()).map(|line| {
             let text = format!(
                 "“{}” has the votes of several people. They are not counted by name; the party must decide",
@@ -52,25 +56,25 @@ impl Ranking {
 
     fn holders_sentence(
         &self,
-        division: &Division,
+        apportionment: &Apportionment,
         delegates: &NationalDelegates,
         lines: &[&Line],
         is_final: bool,
     ) -> Option<Sentence> {
-        let (leader, rule) = (*lines.first()?, &division.rule);
-        let (start, shared_kind, sweep_kind) = if is_final {
+        let (leader, rule) = (*lines.first()?, &apportionment.rule);
+        let (start, shared_kind, takes_all_kind) = if is_final {
             ("Delegates", "national", "takes_all")
         } else {
             let start = "Delegates if these results stand";
             (start, "national_so_far", "takes_all_so_far")
         };
         let total = rule.total().to_string();
-        let (kind, further, text) = if rule.winner(&division.statewide).is_some() {
-            let votes: Sde = division.statewide.values().cloned().sum();
+        let (kind, further, text) = if rule.winner(&apportionment.statewide).is_some() {
+            let votes: Sde = apportionment.statewide.values().cloned().sum();
             let (needed, name) = (rule.takes_all?, self.join_names([leader], ""));
             let share = needed.percent(leader.total.floor(), votes.floor())?;
             let text = format!("{name} takes all {total}, with {share}% of the votes");
-            (sweep_kind, vec![share], text)
+            (takes_all_kind, vec![share], text)
         } else {
             let seats = |line: &&Line| delegates.of(&line.group).to_string();
             let entry = |line: &&Line| format!("{} {}", self.join_names([*line], ""), seats(line));
@@ -78,31 +82,39 @@ impl Ranking {
             (shared_kind, lines.iter().map(seats).collect(), text)
         };
         let text = format!("{start}: {text}");
-        Some(Sentence::new(kind, lines.iter().copied(), total, text).with_further(further))
+        Some(Sentence::new(kind, lines.iter().copied(), total, text).with_further_parts(further))
     }
 
-    fn open_sentences(&self, division: &Division, delegates: &NationalDelegates) -> Vec<Sentence> {
-        let share = division.rule.threshold.map(Needs::in_words);
+    fn open_sentences(
+        &self,
+        apportionment: &Apportionment,
+        delegates: &NationalDelegates,
+    ) -> Vec<Sentence> {
+        let share = apportionment.rule.threshold.map(Needs::in_words);
         let share = share.unwrap_or_default();
         let mut sentences = Vec::new();
-        for (cause, seats) in open_by_cause(division, delegates) {
+        for (cause, seats) in open_by_cause(apportionment, delegates) {
             let mut tied: Vec<&Line> = Vec::new();
             let (kind, district, text) = match cause {
-                Cause::Tie(groups) => {
+                OpenSeatCause::Tie(groups) => {
                     tied.extend(self.lines().iter().filter(|it| groups.contains(&it.group)));
                     let names = self.join_names(tied.iter().copied(), "and");
                     let suffix = if seats == 1 { "for it" } else { "for them" };
                     ("national_tied", None, format!("{names} are tied {suffix}"))
                 }
-                Cause::Threshold(id) => ("national_unqualified", id, format!("nobody has {share}")),
-                Cause::NoVotes(id) => ("national_no_votes", id, "no votes are in the sums".into()),
+                OpenSeatCause::Threshold(id) => {
+                    ("national_unqualified", id, format!("nobody has {share}"))
+                }
+                OpenSeatCause::NoVotes(id) => {
+                    ("national_no_votes", id, "no votes are in the sums".into())
+                }
             };
             let location = district.map_or_else(String::new, |id| format!(" in district {id}"));
             let subject = counted_as(seats, "delegate is", "delegates are");
             let text = format!("{subject} open{location}: {text}");
             let further = district.iter().map(ToString::to_string).collect();
             let sentence = Sentence::new(kind, tied, seats.to_string(), text);
-            sentences.push(sentence.with_further(further));
+            sentences.push(sentence.with_further_parts(further));
         }
         sentences
     }
@@ -113,21 +125,21 @@ fn has_votes(votes: &Votes) -> bool {
 }
 
 fn open_by_cause<'d>(
-    division: &'d Division,
+    apportionment: &'d Apportionment,
     delegates: &'d NationalDelegates,
-) -> BTreeMap<Cause<'d>, u64> {
+) -> BTreeMap<OpenSeatCause<'d>, u64> {
     let districts = delegates.districts.iter();
-    let districts = districts.map(|(id, it)| (division.districts.get_key_value(id), it));
+    let districts = districts.map(|(id, it)| (apportionment.districts.get_key_value(id), it));
     let parts = districts.chain([(None, &delegates.at_large), (None, &delegates.leaders)]);
-    let mut open: BTreeMap<Cause<'_>, u64> = BTreeMap::new();
+    let mut open: BTreeMap<OpenSeatCause<'_>, u64> = BTreeMap::new();
     for (district, allocation) in parts {
         let id = district.map(|(id, _)| id);
         let has_votes = district.is_none_or(|(_, votes)| has_votes(votes));
         let cause = match &allocation.open {
             OpenSeats::None => continue,
-            OpenSeats::Tied { groups, .. } => Cause::Tie(groups),
-            OpenSeats::NobodyQualifies if has_votes => Cause::Threshold(id),
-            OpenSeats::NobodyQualifies => Cause::NoVotes(id),
+            OpenSeats::Tied { groups, .. } => OpenSeatCause::Tie(groups),
+            OpenSeats::NobodyQualifies if has_votes => OpenSeatCause::Threshold(id),
+            OpenSeats::NobodyQualifies => OpenSeatCause::NoVotes(id),
         };
         let seats = open.entry(cause).or_default();
         *seats = seats.saturating_add(allocation.open_seats().get());

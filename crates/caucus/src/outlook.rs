@@ -18,10 +18,10 @@
 //!
 //! The cost grows with units times groups: whole numbers for each unit, fractions for each county.
 
-mod bounds;
-mod delegates;
-mod open;
-mod outcome;
+mod delegate_bounds;
+mod open_questions;
+mod prospect;
+mod vote_bounds;
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -40,8 +40,8 @@ use crate::sde::Sde;
 use crate::standing::Standing;
 use crate::totals::Totals;
 use crate::worksheet::Worksheet;
-use open::{OpenPool, OpenUnit, max_pool_worth};
-pub use outcome::{Prospect, can_change, delegates_can_change};
+use open_questions::{OpenPool, OpenUnit, max_pool_worth};
+pub use prospect::{Prospect, can_change, delegates_can_change};
 
 /// A unit of the roster and its current state.
 #[derive(Debug, Clone, Copy)]
@@ -367,7 +367,7 @@ impl<'a> OutlookInput<'a> {
             sizes.add(kind, &self.scale.sde(&sum));
         }
         for pool in self.pools_of(area) {
-            match pool.whole_pool_kind() {
+            match pool.attendance_open_kind() {
                 Some(kind) => sizes.add(kind, &pool.swing(leader, rival)),
                 None => {
                     for unit in &pool.units {
@@ -407,7 +407,9 @@ impl<'a> OutlookInput<'a> {
             }
         }
         for pool in self.pools_of(area) {
-            let pool_swing = pool.whole_pool_kind().map(|_| pool.swing(leader, rival));
+            let pool_swing = pool
+                .attendance_open_kind()
+                .map(|_| pool.swing(leader, rival));
             for unit in &pool.units {
                 match &pool_swing {
                     // If only a game of chance is open, the site's attendance is known, and the site does not move the

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use crate::ballots::BaseTerms;
 use crate::id::GroupId;
-use crate::national::{Division, NationalDelegates, SeatsByPart};
+use crate::national_delegates::{Apportionment, NationalDelegates, SeatsByPart};
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
 use crate::rules::{Method, Rules};
@@ -27,7 +27,7 @@ pub struct Ranking {
     /// The place of the answer that the threshold tests.
     in_favour: Option<usize>,
     /// In a whole count with national delegates.
-    pub(crate) division: Option<Division>,
+    pub(crate) apportionment: Option<Apportionment>,
     /// The number of impossible sheets, if the delegates differ without them.
     pub(crate) delegates_being_checked: usize,
 }
@@ -147,25 +147,28 @@ impl Ranking {
     ) -> Option<Self> {
         let mut ranking =
             Self::of(part, &results.statewide, withdrawn)?.doubting_sheets(part, doubted.clone());
-        if let Some(division) = part.delegation().and_then(|_| Division::new(part, results)) {
-            let mut trimmed = division.clone();
+        if let Some(apportionment) = part
+            .delegation()
+            .and_then(|_| Apportionment::new(part, results))
+        {
+            let mut trimmed = apportionment.clone();
             for (unit, votes, _) in doubted.clone() {
                 trimmed.remove(roster.district_of(part, unit), votes);
             }
-            if trimmed != division
-                && trimmed.delegates().seats_by_part() != division.delegates().seats_by_part()
+            if trimmed != apportionment
+                && trimmed.delegates().seats_by_part() != apportionment.delegates().seats_by_part()
             {
                 ranking.delegates_being_checked = doubted.count();
             }
-            ranking.division = Some(division);
+            ranking.apportionment = Some(apportionment);
         }
         Some(ranking)
     }
 
     /// The national delegates of a count. `None` without any, and while sheets that cannot be right decide them.
     pub fn delegates(&self) -> Option<NationalDelegates> {
-        let division = self.division.as_ref()?;
-        (self.delegates_being_checked == 0).then(|| division.delegates())
+        let apportionment = self.apportionment.as_ref()?;
+        (self.delegates_being_checked == 0).then(|| apportionment.delegates())
     }
 
     /// As [`Self::of`], for a county or a district. Seats and thresholds are not decided there, so it has none.
@@ -216,7 +219,7 @@ impl Ranking {
             base: BaseTerms::default(),
             base_name: String::new(),
             in_favour: None,
-            division: None,
+            apportionment: None,
             delegates_being_checked: 0,
         };
         ranking.assign_seats();
@@ -365,7 +368,9 @@ impl Ranking {
                 Seat::In if contenders.saturating_add(write_in_rivals) > seats => {
                     &mut winners.challenged
                 }
-                Seat::In if line.withdrawn && self.division.is_none() => &mut winners.withdrawn,
+                Seat::In if line.withdrawn && self.apportionment.is_none() => {
+                    &mut winners.withdrawn
+                }
                 Seat::In => &mut winners.elected,
                 Seat::Short | Seat::Out | Seat::Never => continue,
             };

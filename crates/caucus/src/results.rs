@@ -164,7 +164,7 @@ impl Totals {
 impl CountyTotal {
     /// The county's rows; worth nothing if the county is not known.
     pub fn rows(&self, county: Option<&County>, rules: &Rules) -> Vec<ResultRow> {
-        rows(rules, &self.groups, |_, result| {
+        result_rows(rules, &self.groups, |_, result| {
             county.map_or_else(Sde::zero, |county| county.worth_of(result))
         })
     }
@@ -175,7 +175,7 @@ impl PrecinctsTotal {
     pub fn rows(&self, rules: &Rules, scale: &Scale) -> Vec<ResultRow> {
         let sums: Vec<GroupTotal> = self.groups.iter().map(|(total, _)| *total).collect();
         let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
-        rows(rules, &sums, |index, _| {
+        result_rows(rules, &sums, |index, _| {
             let worth = self.groups.get(index.saturating_mul(stride));
             worth.map_or_else(Sde::zero, |(_, worth)| scale.sde(worth))
         })
@@ -187,7 +187,7 @@ impl PoolTotal {
     pub fn rows(&self, pool: Option<&Pool>, rules: &Rules) -> Vec<ResultRow> {
         let worth = pool.map_or(Delegates::ZERO, |pool| pool.worth);
         let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
-        rows(rules, &self.groups, |index, _| {
+        result_rows(rules, &self.groups, |index, _| {
             let weights = self.weights.iter().map(|(seats, weight)| {
                 let weight = weight.groups.get(index.saturating_mul(stride));
                 Sde::pool(worth, weight.copied().unwrap_or(0), self.attendees, *seats)
@@ -199,7 +199,7 @@ impl PoolTotal {
 
 /// One row for every group, and one for the room if it is added up. A group that the sums do not contain has zeros.
 /// `worth` computes the worth from a group's index and its result.
-fn rows(
+fn result_rows(
     rules: &Rules,
     sums: &[GroupTotal],
     sde_of: impl Fn(usize, Delegates) -> Sde,

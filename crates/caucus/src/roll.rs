@@ -16,7 +16,7 @@ use alloc::string::{String, ToString};
 use core::fmt;
 
 use crate::id::UnitId;
-use crate::lines::{LineError, Lines, field};
+use crate::line_reader::{LineError, Lines, field};
 
 const KEY_MAX: usize = 256;
 const HASH_LEN: usize = 44;
@@ -139,12 +139,14 @@ impl RollEntry {
         })?;
         let kind = match Slot::parse(letter) {
             Some(slot) => {
-                let vkey = field(words.next(), "a verifier key", |text| word(text, KEY_MAX))?;
+                let vkey = field(words.next(), "a verifier key", |text| {
+                    parse_ascii_word(text, KEY_MAX)
+                })?;
                 RollKind::Key { slot, vkey }
             }
             None => RollKind::Voucher {
                 hash: field(words.next(), "a hash of 44 characters", |text| {
-                    word(text, HASH_LEN).filter(|hash| hash.len() == HASH_LEN)
+                    parse_ascii_word(text, HASH_LEN).filter(|hash| hash.len() == HASH_LEN)
                 })?,
             },
         };
@@ -160,7 +162,7 @@ impl RollEntry {
     }
 }
 
-fn word(text: &str, max_len: usize) -> Option<String> {
+fn parse_ascii_word(text: &str, max_len: usize) -> Option<String> {
     let visible = text.bytes().all(|byte| matches!(byte, b'!'..=b'~'));
     (visible && (1..=max_len).contains(&text.len())).then(|| text.to_string())
 }

@@ -24,7 +24,7 @@ use core::fmt;
 
 use crate::count::{Delegates, MAX_DELEGATES, parse_number};
 use crate::id::{CountyId, DistrictId, PoolId, SheetId, UnitId};
-use crate::lines::{LineError, Lines, field, parse_name};
+use crate::line_reader::{LineError, Lines, field, parse_name};
 use crate::rules::{Rules, parse_district};
 use crate::sde::Sde;
 

@@ -66,7 +66,7 @@
 //!
 //! In a contest `without` a number, a check that adds it on the left has `<=`. A count with `delegates` divides 1 to 10000
 //! of them, and is no question. Its districts are those of the roster, or only `state`. The share that takes `all` must
-//! be out of reach of two candidates. See `national.rs`.
+//! be out of reach of two candidates. See `national_delegates.rs`.
 
 mod award;
 mod contests;
@@ -90,7 +90,7 @@ pub use award::{
     ViabilityStep,
 };
 pub use contests::{ContestHeading, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS};
-use contests::{Extent, Terms};
+use contests::{ContestScope, ContestTerms};
 pub use delegation::{DelegateRounding, Delegation};
 pub use method::{Base, Method, Needs};
 pub(crate) use parse::parse_district;
@@ -118,7 +118,7 @@ pub struct Rules {
     delegation: Option<Delegation>,
     groups: Vec<Group>,
     national: Option<National>,
-    extent: Extent,
+    extent: ContestScope,
 }
 
 /// A preference group.
@@ -236,7 +236,7 @@ impl Rules {
         Self::parse(&rules.to_string()).map_err(|error| error.what)
     }
 
-    fn with_terms(mut self, change: impl Fn(&Self, &mut Terms)) -> Self {
+    fn with_terms(mut self, change: impl Fn(&Self, &mut ContestTerms)) -> Self {
         if !self.has_contests() {
             let mut terms = self.terms();
             change(&self, &mut terms);
@@ -250,8 +250,8 @@ impl Rules {
         self.with_outline(outline)
     }
 
-    fn terms(&self) -> Terms {
-        Terms {
+    fn terms(&self) -> ContestTerms {
+        ContestTerms {
             omitted: self.omitted(),
             method: self.method,
             delegation: self.delegation.clone(),
@@ -353,11 +353,11 @@ impl fmt::Display for Rules {
         if self.has_safeguards {
             writeln!(f, "safeguards")?;
         }
-        if self.form.is_written() {
+        if self.form.is_explicit() {
             write!(f, "{}", self.form)?;
         }
         if let Some(award) = &self.award {
-            if self.form.is_written() {
+            if self.form.is_explicit() {
                 writeln!(f, "award {}", award.variant)?;
                 writeln!(f, "uses attendees {}", award.reads.attendees)?;
                 writeln!(f, "uses first {}", award.reads.first)?;

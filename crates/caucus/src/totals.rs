@@ -169,7 +169,7 @@ impl PoolTotal {
             total.change(cells, sign)?;
             let attendees = u128::from(sheet.attendees().get());
             let product = attendees.checked_mul(u128::from(delegates.get()));
-            *weight = sign.apply_weight(*weight, product.ok_or(TotalsError::TooLarge)?)?;
+            *weight = sign.apply_u128(*weight, product.ok_or(TotalsError::TooLarge)?)?;
         }
         if weight.units == 0 {
             self.weights.remove(&to_elect);

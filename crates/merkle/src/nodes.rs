@@ -57,7 +57,7 @@ pub fn prove_consistency<N: Nodes>(
     let mut hashes = Vec::new();
     if from < to {
         // Both trees meet at the last complete subtree of the old tree.
-        let level = trailing_zeros(from.get());
+        let level = lowest_peak_level(from.get());
         let index = (from.get() >> level) - 1;
         // If it is the whole old tree, its hash is the old root, which the verifier already has.
         if index > 0 {
@@ -133,6 +133,6 @@ fn right_edge<N: Nodes>(nodes: &N, size: u64, end_level: u8) -> Result<Option<Ha
 }
 
 /// The level of the smallest complete subtree of a tree that is not empty.
-fn trailing_zeros(size: u64) -> u8 {
+fn lowest_peak_level(size: u64) -> u8 {
     u8::try_from(size.trailing_zeros()).unwrap_or(LEVELS)
 }

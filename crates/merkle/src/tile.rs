@@ -70,7 +70,7 @@ impl Tile {
     pub fn all_of(size: TreeSize) -> Vec<Self> {
         (0..=MAX_LEVEL)
             .flat_map(|level| {
-                pieces(hashes_at(level, size)).map(move |(index, width)| Self {
+                split_into_tiles(node_count_at(level, size)).map(move |(index, width)| Self {
                     level,
                     index,
                     width,
@@ -83,14 +83,14 @@ impl Tile {
     pub fn fits(&self, size: TreeSize) -> bool {
         (1..=TILE_WIDTH).contains(&self.width)
             && self.level <= MAX_LEVEL
-            && covers(self.index, self.width, hashes_at(self.level, size))
+            && is_tile_complete(self.index, self.width, node_count_at(self.level, size))
     }
 
     /// The tree nodes in this tile, by tree level and index, from left to right.
     pub fn nodes(&self) -> impl Iterator<Item = (u8, u64)> + use<> {
         let height = u32::from(self.level).saturating_mul(TILE_HEIGHT);
         let level = u8::try_from(height).unwrap_or(u8::MAX);
-        range(self.index, self.width).map(move |index| (level, index))
+        item_range(self.index, self.width).map(move |index| (level, index))
     }
 
     /// The tile's bytes.
@@ -121,19 +121,20 @@ impl EntryBundle {
 
     /// Every bundle of a tree of that size, from left to right.
     pub fn all_of(size: TreeSize) -> Vec<Self> {
-        pieces(size.get())
+        split_into_tiles(size.get())
             .map(|(index, width)| Self { index, width })
             .collect()
     }
 
     /// Whether a tree of that size has all entries of this bundle.
     pub fn fits(&self, size: TreeSize) -> bool {
-        (1..=TILE_WIDTH).contains(&self.width) && covers(self.index, self.width, size.get())
+        (1..=TILE_WIDTH).contains(&self.width)
+            && is_tile_complete(self.index, self.width, size.get())
     }
 
     /// The indexes of the leaves in this bundle.
     pub fn leaves(&self) -> Range<u64> {
-        range(self.index, self.width)
+        item_range(self.index, self.width)
     }
 
     /// The bundle's bytes. `None` if an entry is too long for the two bytes of its length.
@@ -164,13 +165,13 @@ impl EntryBundle {
 }
 
 /// The number of complete nodes of a tree on the level at which tiles of `level` begin.
-fn hashes_at(level: u8, size: TreeSize) -> u64 {
+fn node_count_at(level: u8, size: TreeSize) -> u64 {
     let height = u32::from(level).saturating_mul(TILE_HEIGHT);
     size.get().checked_shr(height).unwrap_or(0)
 }
 
 /// Splits `count` items into pieces of 256. The last piece has the rest.
-fn pieces(count: u64) -> impl Iterator<Item = (u64, u16)> {
+fn split_into_tiles(count: u64) -> impl Iterator<Item = (u64, u16)> {
     let full = count >> TILE_HEIGHT;
     let rest = u16::try_from(count & u64::from(TILE_WIDTH).saturating_sub(1)).unwrap_or(0);
     let last = (rest > 0).then_some((full, rest));
@@ -178,14 +179,14 @@ fn pieces(count: u64) -> impl Iterator<Item = (u64, u16)> {
 }
 
 /// Whether `count` items reach the end of this piece.
-fn covers(index: u64, width: u16, count: u64) -> bool {
+fn is_tile_complete(index: u64, width: u16, count: u64) -> bool {
     index
         .checked_mul(u64::from(TILE_WIDTH))
         .and_then(|first| first.checked_add(u64::from(width)))
         .is_some_and(|end| end <= count)
 }
 
-fn range(index: u64, width: u16) -> Range<u64> {
+fn item_range(index: u64, width: u16) -> Range<u64> {
     let first = index.saturating_mul(u64::from(TILE_WIDTH));
     first..first.saturating_add(u64::from(width))
 }
@@ -221,5 +222,5 @@ fn parse_tail(text: &str) -> Option<(u64, u16)> {
         index = index.checked_mul(1_000)?.checked_add(value)?;
     }
     // No tree has a piece whose items cannot be numbered.
-    covers(index, width, u64::MAX).then_some((index, width))
+    is_tile_complete(index, width, u64::MAX).then_some((index, width))
 }

@@ -86,7 +86,10 @@ impl fmt::Display for SignatureLine {
 }
 
 /// The bytes of a note: its text, a blank line, its signature lines.
-pub(crate) fn join(text: &str, lines: impl IntoIterator<Item = impl fmt::Display>) -> String {
+pub(crate) fn assemble_note(
+    text: &str,
+    lines: impl IntoIterator<Item = impl fmt::Display>,
+) -> String {
     let mut note = String::from(text);
     note.push('\n');
     for line in lines {

@@ -3,7 +3,7 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::line::join;
+use crate::line::assemble_note;
 use crate::signed_note::{NoteParts, malformed};
 use crate::{
     Checkpoint, CheckpointError, KeyId, KeyName, Limits, MAX_SIGNATURES, SignatureLine, VerifierKey,
@@ -121,13 +121,13 @@ impl SignedCheckpoint {
         for UncountedLine { position, line } in self.uncounted.iter().rev() {
             lines.insert((*position).min(lines.len()), line.clone());
         }
-        join(&self.checkpoint.text(), lines).into_bytes()
+        assemble_note(&self.checkpoint.text(), lines).into_bytes()
     }
 }
 
 /// The groups of a checkpoint's lines, in their order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Rank {
+enum SignerRank {
     /// The log itself: the name is the origin.
     Log,
     /// A node of the log: the name is the origin, a slash and the node.
@@ -136,11 +136,14 @@ enum Rank {
     Outsider,
 }
 
-fn sort_key<'a>(checkpoint: &Checkpoint, line: &'a SignatureLine) -> (Rank, &'a KeyName, KeyId) {
+fn sort_key<'a>(
+    checkpoint: &Checkpoint,
+    line: &'a SignatureLine,
+) -> (SignerRank, &'a KeyName, KeyId) {
     let rank = match line.name.as_str().strip_prefix(checkpoint.origin.as_str()) {
-        Some("") => Rank::Log,
-        Some(node) if node.starts_with('/') => Rank::Node,
-        _ => Rank::Outsider,
+        Some("") => SignerRank::Log,
+        Some(node) if node.starts_with('/') => SignerRank::Node,
+        _ => SignerRank::Outsider,
     };
     (rank, &line.name, line.id)
 }

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use merkle::{Hash, LeafHash};
 
-use crate::line::join;
+use crate::line::assemble_note;
 use crate::{Limits, MAX_SIGNATURES, SignatureLine};
 
 /// A note of the grammar in the crate's documentation. Its signatures are not verified.
@@ -39,7 +39,7 @@ impl SignedNote {
     /// of several signers must be.
     pub fn assemble(text: &str, mut signatures: Vec<SignatureLine>) -> Result<Self, NoteError> {
         signatures.sort_by(|a, b| (&a.name, a.id).cmp(&(&b.name, b.id)));
-        Self::parse(join(text, &signatures).as_bytes())
+        Self::parse(assemble_note(text, &signatures).as_bytes())
     }
 
     /// The exact bytes, which become the leaf.
@@ -109,10 +109,10 @@ impl<'n> NoteParts<'n> {
         }
         let note = str::from_utf8(bytes).map_err(|error| {
             let valid = bytes.get(..error.valid_up_to()).unwrap_or_default();
-            let lines = lines_in(&String::from_utf8_lossy(valid));
+            let lines = count_lines(&String::from_utf8_lossy(valid));
             malformed(lines, "the note is not UTF-8")
         })?;
-        let lines = lines_in(note);
+        let lines = count_lines(note);
         if lines > limits.lines {
             return Err(malformed(limits.lines, "the note has too many lines"));
         }
@@ -134,13 +134,13 @@ impl<'n> NoteParts<'n> {
     /// The signature lines without their LF, each with the number of lines before it.
     pub(crate) fn lines(&self) -> Result<impl Iterator<Item = (usize, &'n str)>, NoteError> {
         // The text's lines and the blank one come before.
-        let first = lines_in(self.text).saturating_add(1);
-        let last = first.saturating_add(lines_in(self.signatures));
+        let first = count_lines(self.text).saturating_add(1);
+        let last = first.saturating_add(count_lines(self.signatures));
         let block = self
             .signatures
             .strip_suffix('\n')
             .ok_or_else(|| malformed(last, "the note ends with a complete signature line"))?;
-        if lines_in(self.signatures) > MAX_SIGNATURES {
+        if count_lines(self.signatures) > MAX_SIGNATURES {
             let excess_line = first.saturating_add(MAX_SIGNATURES);
             return Err(malformed(excess_line, "the note has too many signatures"));
         }
@@ -183,7 +183,7 @@ fn parse_signatures(parts: &NoteParts<'_>) -> Result<Vec<SignatureLine>, NoteErr
 }
 
 /// The number of complete lines.
-fn lines_in(text: &str) -> usize {
+fn count_lines(text: &str) -> usize {
     memchr::memchr_iter(b'\n', text.as_bytes()).count()
 }
 

@@ -17,17 +17,17 @@ use crate::key::{key_text, split_key_bytes, split_key_text};
 use crate::{Algorithm, Checkpoint, KeyId, KeyName, SignatureLine, UnixSeconds, VerifierKey};
 
 /// A secret key that signs texts (type `0x01`): a chair's, an official's, a node's for the log.
-pub struct SignerKey(Secret);
+pub struct SignerKey(SecretKey);
 
 impl SignerKey {
     /// The key of 32 random bytes.
     pub fn from_seed(name: KeyName, seed: [u8; 32]) -> Self {
-        Self(Secret::new(name, Algorithm::Ed25519, &seed))
+        Self(SecretKey::new(name, Algorithm::Ed25519, &seed))
     }
 
     /// Reads `PRIVATE+KEY+<name>+<key id>+<base64 of type and seed>`.
     pub fn from_secret_text(text: &str) -> Result<Self, SecretKeyError> {
-        Secret::parse(text, Algorithm::Ed25519).map(Self)
+        SecretKey::parse(text, Algorithm::Ed25519).map(Self)
     }
 
     /// The text that [`SignerKey::from_secret_text`] reads: a secret.
@@ -54,24 +54,24 @@ impl SignerKey {
 
 impl fmt::Debug for SignerKey {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.describe("SignerKey", formatter)
+        self.0.fmt_public("SignerKey", formatter)
     }
 }
 
 /// A secret key that cosigns checkpoints (type `0x04`): a node's or an outside witness's. It must never
 /// cosign two histories; the crate `witness` ensures that.
-pub struct CosignerKey(Secret);
+pub struct CosignerKey(SecretKey);
 
 impl CosignerKey {
     /// The key of 32 random bytes. Do not use the bytes of another key: the specification requires different
     /// keys for different types.
     pub fn from_seed(name: KeyName, seed: [u8; 32]) -> Self {
-        Self(Secret::new(name, Algorithm::CosignatureV1, &seed))
+        Self(SecretKey::new(name, Algorithm::CosignatureV1, &seed))
     }
 
     /// Reads `PRIVATE+KEY+<name>+<key id>+<base64 of type and seed>`.
     pub fn from_secret_text(text: &str) -> Result<Self, SecretKeyError> {
-        Secret::parse(text, Algorithm::CosignatureV1).map(Self)
+        SecretKey::parse(text, Algorithm::CosignatureV1).map(Self)
     }
 
     /// The text that [`CosignerKey::from_secret_text`] reads: a secret.
@@ -100,7 +100,7 @@ impl CosignerKey {
 
 impl fmt::Debug for CosignerKey {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.describe("CosignerKey", formatter)
+        self.0.fmt_public("CosignerKey", formatter)
     }
 }
 
@@ -124,7 +124,7 @@ pub enum SecretKeyError {
 }
 
 /// What both kinds have in common.
-struct Secret {
+struct SecretKey {
     verifier: VerifierKey,
     key: SigningKey,
 }
@@ -132,7 +132,7 @@ struct Secret {
 /// The beginning of every secret key's text.
 const PREFIX: &str = "PRIVATE+KEY+";
 
-impl Secret {
+impl SecretKey {
     fn new(name: KeyName, algorithm: Algorithm, seed: &[u8; 32]) -> Self {
         let key = SigningKey::from_bytes(seed);
         Self {
@@ -172,7 +172,7 @@ impl Secret {
     }
 
     /// Shows only the public key.
-    fn describe(&self, kind: &str, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn fmt_public(&self, kind: &str, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter
             .debug_struct(kind)
             .field("verifier", &self.verifier)

@@ -5,10 +5,10 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 use super::{Award, StepLog, TieToBreak, count_after_tie};
+use crate::award_steps::{Part, Step};
 use crate::count::{Delegates, People};
 use crate::id::GroupId;
 use crate::rules::Half;
-use crate::steps::{Part, Step};
 use crate::tie::TieKind;
 
 /// The shares of the viable groups.

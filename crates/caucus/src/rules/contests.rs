@@ -42,7 +42,7 @@ pub(super) type Splits = BTreeMap<SheetId, ContestId>;
 
 /// How rules relate to contests.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Extent {
+pub(super) enum ContestScope {
     /// The election asks one question, which has no id.
     Single,
     /// One contest of several.
@@ -69,17 +69,17 @@ pub(super) enum Extent {
 
 /// The `contest`, `group` and `sheet` lines of a rule file.
 #[derive(Debug, Default)]
-pub(super) struct Outline {
+pub(super) struct ContestOutline {
     pub(super) contests: Vec<(ContestHeading, Vec<Group>)>,
     pub(super) sheets: Vec<(SheetId, Vec<ContestId>)>,
-    pub(super) terms: BTreeMap<ContestId, Terms>,
+    pub(super) terms: BTreeMap<ContestId, ContestTerms>,
     /// The sheets on which a contest is in brackets.
     pub(super) splits: BTreeMap<ContestId, Splits>,
 }
 
 /// The lines between a `contest` line and its groups.
 #[derive(Debug, Default)]
-pub(super) struct Terms {
+pub(super) struct ContestTerms {
     pub(super) omitted: Option<ColumnId>,
     pub(super) method: Method,
     pub(super) delegation: Option<Delegation>,
@@ -88,22 +88,22 @@ pub(super) struct Terms {
 impl Rules {
     /// Whether these are the rules of a whole election with contests, or of one of its sheets.
     pub const fn has_contests(&self) -> bool {
-        matches!(self.extent, Extent::Several { .. })
+        matches!(self.extent, ContestScope::Several { .. })
     }
 
     /// The contest, if these rules are a part.
     pub const fn contest(&self) -> Option<&ContestHeading> {
         match &self.extent {
-            Extent::Part { heading, .. } => Some(heading),
-            Extent::Single | Extent::Several { .. } => None,
+            ContestScope::Part { heading, .. } => Some(heading),
+            ContestScope::Single | ContestScope::Several { .. } => None,
         }
     }
 
     /// The row and the name of the contest, if these rules are a part.
     pub(crate) const fn contest_row(&self) -> Option<(&GroupId, &String)> {
         match &self.extent {
-            Extent::Part { heading, row, .. } => Some((row, &heading.name)),
-            Extent::Single | Extent::Several { .. } => None,
+            ContestScope::Part { heading, row, .. } => Some((row, &heading.name)),
+            ContestScope::Single | ContestScope::Several { .. } => None,
         }
     }
 
@@ -138,10 +138,10 @@ impl Rules {
     /// The `each` numbers that this contest has. Empty unless these rules are a part.
     pub fn own_numbers(&self) -> &[Column] {
         match self.extent {
-            Extent::Part { shared_room, .. } => {
+            ContestScope::Part { shared_room, .. } => {
                 self.form.room.get(shared_room..).unwrap_or_default()
             }
-            Extent::Single | Extent::Several { .. } => &[],
+            ContestScope::Single | ContestScope::Several { .. } => &[],
         }
     }
 
@@ -154,15 +154,15 @@ impl Rules {
     /// The `each` number that this contest does not have.
     pub const fn omitted(&self) -> Option<ColumnId> {
         match self.extent {
-            Extent::Part { omitted, .. } => omitted,
-            Extent::Single | Extent::Several { .. } => None,
+            ContestScope::Part { omitted, .. } => omitted,
+            ContestScope::Single | ContestScope::Several { .. } => None,
         }
     }
 
     fn shared_parts(&self) -> &[Arc<Self>] {
         match &self.extent {
-            Extent::Several { parts, .. } => parts,
-            Extent::Single | Extent::Part { .. } => &[],
+            ContestScope::Several { parts, .. } => parts,
+            ContestScope::Single | ContestScope::Part { .. } => &[],
         }
     }
 
@@ -178,8 +178,8 @@ impl Rules {
 
     fn sheets_by_id(&self) -> Option<&BTreeMap<SheetId, Self>> {
         match &self.extent {
-            Extent::Several { sheets, .. } => Some(sheets),
-            Extent::Single | Extent::Part { .. } => None,
+            ContestScope::Several { sheets, .. } => Some(sheets),
+            ContestScope::Single | ContestScope::Part { .. } => None,
         }
     }
 
@@ -217,15 +217,15 @@ impl Rules {
 
     const fn split_on(&self) -> Option<&Splits> {
         match &self.extent {
-            Extent::Part { split_on, .. } => Some(split_on),
-            Extent::Single | Extent::Several { .. } => None,
+            ContestScope::Part { split_on, .. } => Some(split_on),
+            ContestScope::Single | ContestScope::Several { .. } => None,
         }
     }
 
     const fn sheet_id(&self) -> Option<&SheetId> {
         match &self.extent {
-            Extent::Several { own_id, .. } => own_id.as_ref(),
-            Extent::Single | Extent::Part { .. } => None,
+            ContestScope::Several { own_id, .. } => own_id.as_ref(),
+            ContestScope::Single | ContestScope::Part { .. } => None,
         }
     }
 
@@ -276,7 +276,7 @@ impl Rules {
 
     /// Whether a cell of this part is a number of the room that all contests share.
     fn is_shared(&self, cell: &Cell) -> bool {
-        let Extent::Part { shared_room, .. } = self.extent else {
+        let ContestScope::Part { shared_room, .. } = self.extent else {
             return false;
         };
         let mut shared = self.form.room.iter().take(shared_room);
@@ -304,7 +304,7 @@ impl Rules {
     }
 
     /// The contests and sheets, as the rule file lists them.
-    pub(super) fn outline(&self) -> Outline {
+    pub(super) fn outline(&self) -> ContestOutline {
         let ids = |sheet: &Self| {
             let headings = sheet.parts().filter_map(Self::contest);
             headings.map(|heading| heading.id).collect()
@@ -318,7 +318,7 @@ impl Rules {
                 .filter_map(|part| Some((part.contest()?.id, part)))
         };
         let splits = parts().filter_map(|(id, part)| Some((id, part.split_on()?.clone())));
-        Outline {
+        ContestOutline {
             contests: contests.collect(),
             sheets: sheets.collect(),
             terms: parts().map(|(id, part)| (id, part.terms())).collect(),
@@ -327,10 +327,10 @@ impl Rules {
     }
 
     /// These rules with other contests and sheets, which get their heading and their form.
-    pub(super) fn with_outline(self, mut outline: Outline) -> Self {
+    pub(super) fn with_outline(self, mut outline: ContestOutline) -> Self {
         let blank = Self {
             groups: Vec::new(),
-            extent: Extent::Single,
+            extent: ContestScope::Single,
             ..self
         };
         let contests = outline.contests.into_iter();
@@ -363,7 +363,7 @@ impl Rules {
         &self,
         heading: ContestHeading,
         groups: Vec<Group>,
-        terms: Terms,
+        terms: ContestTerms,
         split_on: Splits,
     ) -> Self {
         Self {
@@ -371,7 +371,7 @@ impl Rules {
             method: terms.method,
             delegation: terms.delegation,
             groups,
-            extent: Extent::Part {
+            extent: ContestScope::Part {
                 row: heading.id.row(),
                 heading,
                 shared_room: self.form.room.len(),
@@ -400,7 +400,7 @@ impl Rules {
         let sheets = Arc::new(sheets);
         Self {
             groups,
-            extent: Extent::Several {
+            extent: ContestScope::Several {
                 parts,
                 sheets,
                 own_id,

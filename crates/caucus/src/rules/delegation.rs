@@ -1,6 +1,7 @@
-//! How a plain vote divides national delegates. See `rules.rs` for the grammar, and `national.rs` for the arithmetic.
+//! How a plain vote divides national delegates. See `rules.rs` for the grammar, and `national_delegates.rs` for the
+//! arithmetic.
 
-mod read;
+mod from_text;
 
 use alloc::format;
 use alloc::string::String;
@@ -121,7 +122,12 @@ impl fmt::Display for Delegation {
         }
         for (word, rule) in [("qualify", self.threshold), ("all", self.takes_all)] {
             if let Some(rule) = rule {
-                writeln!(f, "delegates {word} {} {}", rule.bound(), rule.share)?;
+                writeln!(
+                    f,
+                    "delegates {word} {} {}",
+                    rule.bound_keyword(),
+                    rule.share
+                )?;
             }
         }
         writeln!(f, "delegates rounding {}", self.rounding)

@@ -5,7 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::mem::replace;
 
-use super::contests::{ContestHeading, Outline};
+use super::contests::{ContestHeading, ContestOutline};
 use super::{Group, Rules};
 use crate::id::{ContestId, GroupId};
 use crate::telephone::Telephone;
@@ -64,7 +64,7 @@ impl Rules {
 
 /// The contest of a report's row with its groups, and the row's group.
 fn contest_of<'o>(
-    outline: &'o mut Outline,
+    outline: &'o mut ContestOutline,
     row: &GroupId,
 ) -> Option<(&'o mut ContestHeading, &'o mut Vec<Group>, Option<GroupId>)> {
     let (id, group) = ContestId::split(row)?;

@@ -1,6 +1,6 @@
 //! How a count is won: its seats, the marks on a ballot, and its threshold. See `rules.rs` for the grammar.
 
-mod read;
+mod from_text;
 
 use alloc::format;
 use alloc::string::String;
@@ -121,7 +121,7 @@ impl fmt::Display for Method {
             writeln!(f, "marks {}", self.marks)?;
         }
         if let Some(needs) = self.needs {
-            write!(f, "needs {} {} of ", needs.bound(), needs.share)?;
+            write!(f, "needs {} {} of ", needs.bound_keyword(), needs.share)?;
             match needs.base {
                 Base::Votes => writeln!(f, "votes"),
                 Base::Room(column, None) => writeln!(f, "{column}"),
@@ -183,7 +183,7 @@ impl Needs {
     }
 
     /// The word of the rule file.
-    pub(super) const fn bound(self) -> &'static str {
+    pub(super) const fn bound_keyword(self) -> &'static str {
         if self.is_inclusive {
             "at-least"
         } else {
@@ -193,7 +193,7 @@ impl Needs {
 
     /// `more than half`, `at least two thirds` or `at least 60%`.
     pub fn in_words(self) -> String {
-        let bound = self.bound().replace('-', " ");
+        let bound = self.bound_keyword().replace('-', " ");
         match (self.share.numerator(), self.share.denominator()) {
             (1, 2) => format!("{bound} half"),
             (2, 3) => format!("{bound} two thirds"),

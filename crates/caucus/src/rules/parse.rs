@@ -9,7 +9,7 @@ mod delegation;
 mod form;
 mod method;
 
-use super::contests::{Extent, Outline};
+use super::contests::{ContestOutline, ContestScope};
 use super::{
     AwardRules, Group, HEADING, Half, MAX_GROUPS, National, Pool, Reads, Rounding, Rules,
     SatelliteStep, Share, Variant, ViabilityRule, ViabilityStep,
@@ -17,7 +17,7 @@ use super::{
 use crate::count::{Delegates, MAX_DELEGATES, People, parse_number};
 use crate::form::Form;
 use crate::id::{DistrictId, GroupId, PoolId};
-use crate::lines::{LineError, Lines, field, parse_name};
+use crate::line_reader::{LineError, Lines, field, parse_name};
 use crate::local_time::LocalTime;
 use crate::telephone::Telephone;
 
@@ -37,13 +37,13 @@ impl Rules {
         let first_results = optional(&mut lines, "first-results", time, LocalTime::parse)?;
         let has_embargo = read_embargo(&mut lines, first_results.as_ref())?;
         let has_safeguards = read_safeguards(&mut lines)?;
-        let (form, award, first_pool) = form_and_award(&mut lines)?;
+        let (form, award, first_pool) = read_form_and_award(&mut lines)?;
         let method = method::read_top_level(&mut lines, &form, award.is_some())?;
         let delegation = delegation::read(&mut lines)?;
         if delegation.is_some() && lines.peek_after("contest").is_some() {
             return Err(lines.error("write the `delegates` lines below their `contest` line"));
         }
-        let (groups, outline) = groups_or_contests(&mut lines, &form, award.as_ref())?;
+        let (groups, outline) = read_groups_or_contests(&mut lines, &form, award.as_ref())?;
         let national = match award {
             Some(_) => read_national(&mut lines)?,
             None => None,
@@ -64,7 +64,7 @@ impl Rules {
             delegation,
             groups,
             national,
-            extent: Extent::Single,
+            extent: ContestScope::Single,
         };
         let rules = match outline {
             Some(outline) => rules.with_outline(outline),
@@ -75,22 +75,26 @@ impl Rules {
             .zip(text.lines())
             .filter(|(_, it)| it.starts_with("delegates at-large "));
         let parts = rules.parts().filter(|it| it.delegation.is_some());
-        let fault = at_large
-            .zip(parts)
-            .find_map(|((line, _), part)| Some(LineError::new(line, delegation::fault(part)?)));
+        let fault = at_large.zip(parts).find_map(|((line, _), part)| {
+            Some(LineError::new(line, delegation::why_invalid(part)?))
+        });
         fault.map_or(Ok(rules), Err)
     }
 }
 
 /// Reads the form with its award, and returns the line of the first pool.
-fn form_and_award(lines: &mut Lines<'_>) -> Result<(Form, Option<AwardRules>, u32), LineError> {
+fn read_form_and_award(
+    lines: &mut Lines<'_>,
+) -> Result<(Form, Option<AwardRules>, u32), LineError> {
     if form::is_next(lines) {
         let form = form::read(lines)?;
         let has_award = lines.peek_after("award").is_some();
-        let award = has_award.then(|| form::award(lines, &form)).transpose()?;
+        let award = has_award
+            .then(|| form::read_award(lines, &form))
+            .transpose()?;
         return Ok((form, award, 0));
     }
-    let (viability, rounding, half) = thresholds(lines)?;
+    let (viability, rounding, half) = read_thresholds(lines)?;
     let satellites = read_satellites(lines)?;
     let first_pool = lines.number();
     let award = AwardRules {
@@ -106,11 +110,11 @@ fn form_and_award(lines: &mut Lines<'_>) -> Result<(Form, Option<AwardRules>, u3
 }
 
 /// Reads one list of groups, or the contests with theirs.
-fn groups_or_contests(
+fn read_groups_or_contests(
     lines: &mut Lines<'_>,
     form: &Form,
     award: Option<&AwardRules>,
-) -> Result<(Vec<Group>, Option<Outline>), LineError> {
+) -> Result<(Vec<Group>, Option<ContestOutline>), LineError> {
     if lines.peek_after("contest").is_some() {
         if award.is_some() {
             return Err(lines.error("rules that award delegates cannot have `contest` lines"));
@@ -121,8 +125,8 @@ fn groups_or_contests(
         return Err(lines.error("expected `contest …`, because the form has `each` lines"));
     }
     let first_line = lines.number();
-    let groups = groups(lines)?;
-    if form.is_written() {
+    let groups = read_group_lines(lines)?;
+    if form.is_explicit() {
         form::check_size(form, first_line, &groups)?;
     }
     Ok((groups, None))
@@ -157,7 +161,9 @@ fn read_safeguards(lines: &mut Lines<'_>) -> Result<bool, LineError> {
 }
 
 /// Reads the rules for viability and rounding.
-fn thresholds(lines: &mut Lines<'_>) -> Result<(Vec<ViabilityStep>, Rounding, Half), LineError> {
+fn read_thresholds(
+    lines: &mut Lines<'_>,
+) -> Result<(Vec<ViabilityStep>, Rounding, Half), LineError> {
     let viability = read_viability(lines)?;
     let rounding = required(lines, "rounding", "`up` or `down`", Rounding::parse)?;
     let half = required(lines, "half", "`up` or `down`", Half::parse)?;
@@ -305,7 +311,7 @@ fn check_districts(first_line: u32, pools: &[Pool], national: &National) -> Resu
     Ok(())
 }
 
-fn groups(lines: &mut Lines<'_>) -> Result<Vec<Group>, LineError> {
+fn read_group_lines(lines: &mut Lines<'_>) -> Result<Vec<Group>, LineError> {
     let first_line = lines.number();
     let parse_group = |rest: &str| {
         let mut words = rest.splitn(2, ' ');
@@ -328,7 +334,7 @@ fn groups(lines: &mut Lines<'_>) -> Result<Vec<Group>, LineError> {
 }
 
 /// Reads the lines `word DISTRICT DELEGATES`.
-fn districts(
+fn read_districts(
     lines: &mut Lines<'_>,
     keyword: &str,
 ) -> Result<Vec<(DistrictId, Delegates)>, LineError> {
@@ -342,7 +348,7 @@ fn districts(
 }
 
 fn read_national(lines: &mut Lines<'_>) -> Result<Option<National>, LineError> {
-    let districts = districts(lines, "national district")?;
+    let districts = read_districts(lines, "national district")?;
     if districts.is_empty() {
         return Ok(None);
     }

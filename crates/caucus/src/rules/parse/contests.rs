@@ -4,20 +4,20 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Group, delegation, form, groups, method, optional};
+use super::{Group, delegation, form, method, optional, read_group_lines};
 use crate::column::ColumnId;
 use crate::form::{Form, MAX_CELLS};
 use crate::id::{ContestId, SheetId, TOKEN_MAX};
-use crate::lines::{LineError, Lines, field, parse_name};
+use crate::line_reader::{LineError, Lines, field, parse_name};
 use crate::rules::Base;
 use crate::rules::contests::{
-    ContestHeading, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS, Outline, Terms,
+    ContestHeading, ContestOutline, ContestTerms, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS,
 };
 
 /// Reads all `contest` lines with their groups, and the `sheet` lines.
-pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Outline, LineError> {
+pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<ContestOutline, LineError> {
     let first_line = lines.number();
-    let mut outline = Outline::default();
+    let mut outline = ContestOutline::default();
     let mut contest_lines = Vec::new();
     while let Some(rest) = lines.peek_after("contest") {
         contest_lines.push(lines.number());
@@ -26,7 +26,7 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Outline, LineEr
         lines.advance();
         let omitted = read_omitted(lines, form)?;
         let method = method::read(lines, &form.for_contest(omitted))?;
-        let terms = Terms {
+        let terms = ContestTerms {
             omitted,
             method,
             delegation: delegation::read(lines)?,
@@ -72,7 +72,7 @@ fn read_omitted(lines: &mut Lines<'_>, form: &Form) -> Result<Option<ColumnId>, 
     })
 }
 
-fn parse_heading(text: &str, outline: &Outline) -> Result<ContestHeading, String> {
+fn parse_heading(text: &str, outline: &ContestOutline) -> Result<ContestHeading, String> {
     if outline.contests.len() == MAX_CONTESTS {
         return Err(format!("an election has at most {MAX_CONTESTS}"));
     }
@@ -95,10 +95,10 @@ fn read_groups(
     lines: &mut Lines<'_>,
     form: &Form,
     contest: ContestId,
-    outline: &Outline,
+    outline: &ContestOutline,
 ) -> Result<Vec<Group>, LineError> {
     let first_line = lines.number();
-    let groups = groups(lines)?;
+    let groups = read_group_lines(lines)?;
     form::check_size(form, first_line, &groups)?;
     let earlier = outline.contests.iter().flat_map(|(_, groups)| groups);
     for ((line, group), index) in (first_line..).zip(&groups).zip(earlier.count()..) {
@@ -118,7 +118,7 @@ fn read_groups(
 fn parse_sheet(
     text: &str,
     form: &Form,
-    outline: &mut Outline,
+    outline: &mut ContestOutline,
 ) -> Result<(SheetId, Vec<ContestId>), String> {
     if outline.sheets.len() == MAX_SHEETS {
         return Err(format!("an election has at most {MAX_SHEETS}"));

@@ -1,8 +1,8 @@
 //! Reading the lines that say how a count divides national delegates.
 
-use super::{districts, method, optional, parse_elected, required};
+use super::{method, optional, parse_elected, read_districts, required};
 use crate::count::{Delegates, MAX_DELEGATES};
-use crate::lines::{LineError, Lines};
+use crate::line_reader::{LineError, Lines};
 use crate::rules::{Base, DelegateRounding, Delegation, Method, Rules};
 use crate::sde::Sde;
 
@@ -14,10 +14,10 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<Delegation>, LineErro
     let count = "a number of delegates";
     let share = "`more-than` or `at-least`, and a share";
     let parse_leaders = |text: &str| parse_elected(Some(text)).ok();
-    let parse_share = |text: &str| method::threshold(text, Base::Votes);
+    let parse_share = |text: &str| method::parse_threshold(text, Base::Votes);
     let what = "`largest-fraction` or `up-from-top`";
     Ok(Some(Delegation {
-        districts: districts(lines, "delegates district")?,
+        districts: read_districts(lines, "delegates district")?,
         at_large: required(lines, "delegates at-large", count, Delegates::parse)?,
         leaders: optional(lines, "delegates leaders", count, parse_leaders)?.unwrap_or_default(),
         threshold: optional(lines, "delegates qualify", share, parse_share)?,
@@ -27,7 +27,7 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<Delegation>, LineErro
 }
 
 /// Why a count cannot have its delegates.
-pub(super) fn fault(part: &Rules) -> Option<&'static str> {
+pub(super) fn why_invalid(part: &Rules) -> Option<&'static str> {
     let delegation = part.delegation()?;
     let has_state = delegation.districts.iter().any(|(id, _)| id.is_state());
     Some(if part.award().is_some() {

@@ -5,10 +5,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Group, field, required, thresholds};
+use super::{Group, field, read_thresholds, required};
 use crate::column::{Column, ColumnId};
 use crate::form::{Check, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM, Relation, Sum, Weight};
-use crate::lines::{LineError, Lines, parse_name};
+use crate::line_reader::{LineError, Lines, parse_name};
 use crate::rules::{AwardRules, Reads, Variant};
 
 /// The most checks of a form.
@@ -49,14 +49,14 @@ pub(super) fn is_next(lines: &Lines<'_>) -> bool {
 
 pub(super) fn read(lines: &mut Lines<'_>) -> Result<Form, LineError> {
     let mut ids = BTreeSet::new();
-    let room = columns(lines, "room", MAX_ROOM, &mut ids)?;
-    let each = columns(lines, "each", MAX_ROOM.saturating_sub(room.len()), &mut ids)?;
-    let columns = columns(lines, "column", MAX_COLUMNS, &mut ids)?;
+    let room = read_columns(lines, "room", MAX_ROOM, &mut ids)?;
+    let each = read_columns(lines, "each", MAX_ROOM.saturating_sub(room.len()), &mut ids)?;
+    let columns = read_columns(lines, "column", MAX_COLUMNS, &mut ids)?;
     if columns.is_empty() {
         return Err(lines.error("expected `column …`"));
     }
     let is_group_column = |id: ColumnId| columns.iter().any(|column| column.id == id);
-    let group_sum = |text: &str| sum(text, is_group_column);
+    let group_sum = |text: &str| parse_sum(text, is_group_column);
     let result = required(lines, "result", "a sum of columns", group_sum)?;
     let mut checks = Vec::new();
     while let Some((weight, rest)) = Weight::ALL
@@ -66,7 +66,7 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Form, LineError> {
         if checks.len() == MAX_CHECKS {
             return Err(lines.error(format!("at most {MAX_CHECKS} checks")));
         }
-        let check = check(weight, rest, |id| ids.contains(&id));
+        let check = parse_check(weight, rest, |id| ids.contains(&id));
         let what = "two sums of the columns above with ` = ` or ` <= ` between them";
         let expected = || lines.error(format!("`{weight}`: `{rest}` is not {what}"));
         checks.push(check.ok_or_else(expected)?);
@@ -82,7 +82,7 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Form, LineError> {
 }
 
 /// All lines of a kind. Their order is that of the paper.
-fn columns(
+fn read_columns(
     lines: &mut Lines<'_>,
     word: &str,
     limit: usize,
@@ -110,10 +110,18 @@ fn columns(
     Ok(columns)
 }
 
-fn check(weight: Weight, text: &str, exists: impl Fn(ColumnId) -> bool + Copy) -> Option<Check> {
+fn parse_check(
+    weight: Weight,
+    text: &str,
+    exists: impl Fn(ColumnId) -> bool + Copy,
+) -> Option<Check> {
     let sides = |relation: Relation| {
         let (left, right) = text.split_once(&format!(" {relation} "))?;
-        Some((sum(left, exists)?, relation, sum(right, exists)?))
+        Some((
+            parse_sum(left, exists)?,
+            relation,
+            parse_sum(right, exists)?,
+        ))
     };
     let (left, relation, right) = Relation::ALL.into_iter().find_map(sides)?;
     Some(Check {
@@ -125,14 +133,14 @@ fn check(weight: Weight, text: &str, exists: impl Fn(ColumnId) -> bool + Copy) -
 }
 
 /// Reads a sum of known columns, each at most once.
-fn sum(text: &str, exists: impl Fn(ColumnId) -> bool) -> Option<Sum> {
+fn parse_sum(text: &str, exists: impl Fn(ColumnId) -> bool) -> Option<Sum> {
     let ids = text.split(" + ").map(ColumnId::parse);
     let ids: Vec<ColumnId> = ids.collect::<Option<_>>()?;
     let is_unique = ids.iter().collect::<BTreeSet<_>>().len() == ids.len();
     (is_unique && ids.iter().all(|id| exists(*id))).then_some(Sum(ids))
 }
 
-pub(super) fn award(lines: &mut Lines<'_>, form: &Form) -> Result<AwardRules, LineError> {
+pub(super) fn read_award(lines: &mut Lines<'_>, form: &Form) -> Result<AwardRules, LineError> {
     let variant = required(lines, "award", "`nevada-2020`", |text| {
         Variant::parse(text).filter(|variant| *variant == Variant::Nevada2020)
     })?;
@@ -140,15 +148,15 @@ pub(super) fn award(lines: &mut Lines<'_>, form: &Form) -> Result<AwardRules, Li
         return Err(lines.error("the result of an award is one column, its delegates"));
     }
     let is_group_column = |id: ColumnId| form.columns.iter().any(|column| column.id == id);
-    let any_sum = |text: &str| sum(text, |id| form.column(id).is_some());
-    let group_sum = |text: &str| sum(text, is_group_column);
+    let any_sum = |text: &str| parse_sum(text, |id| form.column(id).is_some());
+    let group_sum = |text: &str| parse_sum(text, is_group_column);
     let what = "a sum of the columns above";
     let reads = Reads {
         attendees: required(lines, "uses attendees", what, any_sum)?,
         first: required(lines, "uses first", "a sum of `column` lines", group_sum)?,
         last: required(lines, "uses final", "a sum of `column` lines", group_sum)?,
     };
-    let (viability, rounding, half) = thresholds(lines)?;
+    let (viability, rounding, half) = read_thresholds(lines)?;
     Ok(AwardRules {
         variant,
         reads,

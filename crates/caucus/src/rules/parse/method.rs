@@ -4,7 +4,7 @@ use super::optional;
 use crate::column::ColumnId;
 use crate::count::parse_number;
 use crate::form::Form;
-use crate::lines::{LineError, Lines};
+use crate::line_reader::{LineError, Lines};
 use crate::rules::{Base, Method, Needs, Share};
 
 /// The method above the groups of a file without contests. An award can only be partial.
@@ -61,11 +61,11 @@ fn parse_needs(text: &str, form: &Form) -> Option<Needs> {
         Some((gross, minus)) if gross != minus => Base::Room(column(gross)?, Some(column(minus)?)),
         Some(_) => return None,
     };
-    threshold(share, base)
+    parse_threshold(share, base)
 }
 
 /// Reads `at-least 2/3` or `more-than 1/2`.
-pub(super) fn threshold(text: &str, base: Base) -> Option<Needs> {
+pub(super) fn parse_threshold(text: &str, base: Base) -> Option<Needs> {
     let (bound, share) = text.split_once(' ')?;
     let is_inclusive = match bound {
         "at-least" => true,

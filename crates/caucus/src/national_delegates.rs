@@ -103,19 +103,19 @@ impl Allocation {
 
 /// The national delegates that these results give. `None` if the rules allocate none.
 pub fn national(rules: &Rules, results: &Results) -> Option<NationalDelegates> {
-    Some(Division::new(rules, results)?.delegates())
+    Some(Apportionment::new(rules, results)?.delegates())
 }
 
 /// A rule for delegates with the votes that it divides.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Division {
+pub(crate) struct Apportionment {
     pub(crate) rule: Delegation,
     pub(crate) statewide: Votes,
     /// Each district of the rule that has its own votes.
     pub(crate) districts: BTreeMap<DistrictId, Votes>,
 }
 
-impl Division {
+impl Apportionment {
     pub(crate) fn new(rules: &Rules, results: &Results) -> Option<Self> {
         let from_award = rules.national().map(|it| Delegation {
             districts: it.districts.clone(),
@@ -220,11 +220,11 @@ impl Delegation {
 /// Rounds descending shares up, until no seat is left. Each of equal groups gets what it would get as the last of them.
 fn round_up(shares: &mut [(&GroupId, Delegates, Sde)], seats: Delegates) -> OpenSeats {
     let (mut vacant, mut open) = (seats.get(), OpenSeats::None);
-    for peers in shares.chunk_by_mut(|one, other| (one.1, &one.2) == (other.1, &other.2)) {
-        let count = u64::try_from(peers.len()).unwrap_or(u64::MAX);
+    for equal_shares in shares.chunk_by_mut(|one, other| (one.1, &one.2) == (other.1, &other.2)) {
+        let count = u64::try_from(equal_shares.len()).unwrap_or(u64::MAX);
         let mut undivided = vacant;
         let mut claimed = 0;
-        for (_, whole, remainder) in peers.iter_mut() {
+        for (_, whole, remainder) in equal_shares.iter_mut() {
             let has_remainder = *remainder > Sde::zero();
             let owed = whole.get().saturating_add(has_remainder.into());
             claimed = owed.saturating_mul(count);
@@ -232,7 +232,10 @@ fn round_up(shares: &mut [(&GroupId, Delegates, Sde)], seats: Delegates) -> Open
             undivided = undivided.saturating_sub(whole.get());
         }
         if claimed > vacant && undivided > 0 {
-            let groups = peers.iter().map(|(group, ..)| (*group).clone()).collect();
+            let groups = equal_shares
+                .iter()
+                .map(|(group, ..)| (*group).clone())
+                .collect();
             let seats = Delegates::of_sum(undivided);
             open = OpenSeats::Tied { groups, seats };
         }

@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Row, SheetFacts, cells, column_finding};
+use super::{Row, SheetFacts, column_finding, group_cells};
 use crate::column::{Cell, ColumnId};
 use crate::count::{Delegates, People};
 use crate::delegates::{Award, settle_ties};
@@ -15,7 +15,7 @@ use crate::tie::Tie;
 use crate::viability::Threshold;
 
 impl SheetFacts<'_> {
-    pub(super) fn check_sums(&self, findings: &mut Vec<Finding>) {
+    pub(super) fn check_delegate_total(&self, findings: &mut Vec<Finding>) {
         let code = match self.awarded.cmp(&self.seats) {
             core::cmp::Ordering::Greater => FindingCode::OverAwarded,
             core::cmp::Ordering::Less => FindingCode::UnderAwarded,
@@ -26,7 +26,7 @@ impl SheetFacts<'_> {
     }
 
     /// Checks the delegates of each group. Call this only if at least one delegate was given.
-    pub(super) fn check_split(&self, needed: People, findings: &mut Vec<Finding>) {
+    pub(super) fn check_distribution(&self, needed: People, findings: &mut Vec<Finding>) {
         let before = findings.len();
         let viable = self.count_viable(needed, |row| row.last);
         for row in &self.rows {
@@ -123,9 +123,9 @@ impl SheetFacts<'_> {
     }
 
     /// R8: the room decides, so a delegate for another group than the largest is only a warning.
-    pub(super) fn check_single(&self, findings: &mut Vec<Finding>) {
+    pub(super) fn check_single_delegate(&self, findings: &mut Vec<Finding>) {
         if self.awarded > self.seats {
-            self.check_sums(findings);
+            self.check_delegate_total(findings);
         }
         let max = self.rows.iter().map(|row| row.last).max();
         let max = max.unwrap_or_default();
@@ -146,7 +146,7 @@ impl SheetFacts<'_> {
 
     /// R7a: a game of chance decides. The finding is also made if the sheet records the game, and then includes the
     /// record.
-    pub(super) fn check_chance(&self, findings: &mut Vec<Finding>) {
+    pub(super) fn check_games_of_chance(&self, findings: &mut Vec<Finding>) {
         let (groups, prize, recorded) = match &self.award {
             Award::TieToBreak(tie) => {
                 let prize = alloc::format!("{} ({})", tie.prizes, tie.kind);
@@ -183,7 +183,7 @@ impl SheetFacts<'_> {
 
 /// A group's final alignment and delegates.
 fn award_cells(group: &GroupId) -> Vec<Cell> {
-    cells(&[ColumnId::FINAL, ColumnId::DELEGATES], group)
+    group_cells(&[ColumnId::FINAL, ColumnId::DELEGATES], group)
 }
 
 /// The groups that have any: `biden 2, sanders 1`.

@@ -4,7 +4,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::checks::Side;
+use super::count_checks::CheckSide;
 use crate::column::Cell;
 use crate::finding::{Finding, FindingCode};
 use crate::form::{Check, Weight};
@@ -35,8 +35,9 @@ fn run_check(
     check: &Check,
     sheet: &Worksheet,
 ) -> Option<Finding> {
-    let min =
-        |part: &&Rules| Some(Side::from_sheet(unit, part, &sheet.part(part)?, &check.left).min);
+    let min = |part: &&Rules| {
+        Some(CheckSide::from_sheet(unit, part, &sheet.part(part)?, &check.left).min)
+    };
     let minimums: Vec<u64> = parts.iter().filter_map(min).collect();
     let total = minimums.iter().copied().fold(0, u64::saturating_add);
     let room = sheet.total(&check.right);

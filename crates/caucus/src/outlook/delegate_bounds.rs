@@ -7,10 +7,10 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use super::open::OpenUnit;
+use super::open_questions::OpenUnit;
 use crate::count::Delegates;
 use crate::id::{DistrictId, GroupId};
-use crate::national::{Division, OpenSeats, Votes};
+use crate::national_delegates::{Apportionment, OpenSeats, Votes};
 use crate::results::Results;
 use crate::roster::Roster;
 use crate::rules::{DelegateRounding, Delegation, Rules};
@@ -22,7 +22,7 @@ pub(super) fn can_change(
     open: &[&OpenUnit<'_>],
 ) -> bool {
     let delegation = rules.delegation().filter(|_| !open.is_empty());
-    let Some(mut fixed) = delegation.and_then(|_| Division::new(rules, results)) else {
+    let Some(mut fixed) = delegation.and_then(|_| Apportionment::new(rules, results)) else {
         return false;
     };
     if open.iter().any(|unit| unit.is_unbounded()) {
@@ -39,7 +39,10 @@ pub(super) fn can_change(
         let limits = units.filter_map(|it| it.max_votes());
         limits.fold(0, u64::saturating_add)
     };
-    let (rule, statewide) = (&fixed.rule, extremes(&fixed.statewide, max_votes(None)));
+    let (rule, statewide) = (
+        &fixed.rule,
+        extreme_cases(&fixed.statewide, max_votes(None)),
+    );
     let winners: BTreeSet<Option<&GroupId>> =
         statewide.iter().map(|votes| rule.winner(votes)).collect();
     if winners.iter().any(Option::is_some) {
@@ -49,7 +52,7 @@ pub(super) fn can_change(
     districts.any(|(id, seats)| match fixed.districts.get(id) {
         Some(votes) => {
             max_votes(Some(id)) > 0
-                && outcomes_differ(rule, &extremes(votes, max_votes(Some(id))), *seats)
+                && outcomes_differ(rule, &extreme_cases(votes, max_votes(Some(id))), *seats)
         }
         None => outcomes_differ(rule, &statewide, *seats),
     }) || [rule.at_large, rule.leaders]
@@ -57,7 +60,7 @@ pub(super) fn can_change(
         .any(|seats| outcomes_differ(rule, &statewide, seats))
 }
 
-fn extremes(fixed: &Votes, max_votes: u64) -> Vec<Votes> {
+fn extreme_cases(fixed: &Votes, max_votes: u64) -> Vec<Votes> {
     let boosted = fixed.iter().map(|(group, count)| {
         let mut votes = fixed.clone();
         votes.insert(group.clone(), count.plus(&Sde::of_number(max_votes)));
@@ -67,8 +70,8 @@ fn extremes(fixed: &Votes, max_votes: u64) -> Vec<Votes> {
 }
 
 /// The allocations must have the same base, and if the order decides the rounding, the same order.
-fn outcomes_differ(rule: &Delegation, extremes: &[Votes], seats: Delegates) -> bool {
-    let outcomes = extremes.iter().map(|votes| {
+fn outcomes_differ(rule: &Delegation, extreme_cases: &[Votes], seats: Delegates) -> bool {
+    let outcomes = extreme_cases.iter().map(|votes| {
         let (allocation, qualified) = (rule.allocate(votes, seats), rule.qualified(votes));
         let groups = || qualified.iter().map(|(group, _)| *group);
         let base: BTreeSet<&GroupId> = groups().filter(|_| rule.threshold.is_some()).collect();

@@ -67,11 +67,11 @@ pub(super) fn check_form(
         // A check that names only columns of the groups applies to each group.
         if check_columns().all(|id| columns.iter().any(|column| column.id == id)) {
             for group in rules.groups() {
-                let side = |sum: &Sum| Side::exactly(worksheet.of_group(sum, &group.id));
+                let side = |sum: &Sum| CheckSide::exactly(worksheet.of_group(sum, &group.id));
                 findings.extend(run_check(rules, check, side, Some(&group.id)));
             }
         } else {
-            let side = |sum: &Sum| Side::from_sheet(unit, rules, worksheet, sum);
+            let side = |sum: &Sum| CheckSide::from_sheet(unit, rules, worksheet, sum);
             findings.extend(run_check(rules, check, side, None));
         }
     }
@@ -79,14 +79,14 @@ pub(super) fn check_form(
 
 /// The numbers that one side of a check may stand for.
 #[derive(Clone, Copy)]
-pub(super) struct Side {
+pub(super) struct CheckSide {
     pub(super) min: u64,
     max: u64,
     /// Whether it counts the ballots behind votes, and not the written numbers.
     is_range: bool,
 }
 
-impl Side {
+impl CheckSide {
     const fn exactly(number: u64) -> Self {
         Self {
             min: number,
@@ -127,7 +127,7 @@ impl Side {
 fn run_check(
     rules: &Rules,
     check: &Check,
-    side: impl Fn(&Sum) -> Side,
+    side: impl Fn(&Sum) -> CheckSide,
     group: Option<&GroupId>,
 ) -> Option<Finding> {
     let (left, right) = (side(&check.left), side(&check.right));

@@ -6,11 +6,11 @@
 
 use alloc::vec::Vec;
 
-use super::open::OpenUnit;
+use super::open_questions::OpenUnit;
 use crate::ranking::{Line, Ranking, Seat};
 use crate::rules::Rules;
 
-struct Bounds<'b> {
+struct VoteBounds<'b> {
     ranking: &'b Ranking,
     open: &'b [&'b OpenUnit<'b>],
     max_votes: u64,
@@ -33,7 +33,7 @@ pub(super) fn can_change(rules: &Rules, ranking: &Ranking, open: &[&OpenUnit<'_>
         base.without(rules.base_terms_of(it))
     });
     let max = base.base().saturating_add(max_votes);
-    let bounds = Bounds {
+    let bounds = VoteBounds {
         ranking,
         open,
         max_votes,
@@ -42,7 +42,7 @@ pub(super) fn can_change(rules: &Rules, ranking: &Ranking, open: &[&OpenUnit<'_>
     !ranking.being_checked().is_empty() || !bounds.is_decided()
 }
 
-impl Bounds<'_> {
+impl VoteBounds<'_> {
     fn fixed_votes(&self, line: &Line) -> u64 {
         let current = self.open.iter().map(|unit| unit.current(line.place));
         current.fold(line.total.floor(), u64::saturating_sub)

@@ -105,7 +105,7 @@ impl<'a> OpenUnit<'a> {
 
 impl OpenPool<'_> {
     /// The first reason for which a site's attendance is open, and with it the whole pool.
-    pub(super) fn whole_pool_kind(&self) -> Option<OpenKind> {
+    pub(super) fn attendance_open_kind(&self) -> Option<OpenKind> {
         let kinds = self.units.iter().map(|unit| unit.kind);
         kinds.filter(|kind| *kind != OpenKind::Chance).min()
     }

@@ -2,9 +2,10 @@
 
 use alloc::vec::Vec;
 
-use super::open::OpenUnit;
+use super::open_questions::OpenUnit;
 use super::{
-    Decision, OpenQuestion, Outlook, OutlookArea, OutlookInput, UnitState, bounds, delegates,
+    Decision, OpenQuestion, Outlook, OutlookArea, OutlookInput, UnitState, delegate_bounds,
+    vote_bounds,
 };
 use crate::basis::Basis;
 use crate::group_total::TotalsError;
@@ -47,7 +48,11 @@ pub fn can_change(
     if rules.award().is_none() {
         let units = units.iter();
         let open: Vec<_> = units.filter_map(|it| OpenUnit::new(rules, it)).collect();
-        return Ok(bounds::can_change(rules, ranking, &Vec::from_iter(&open)));
+        return Ok(vote_bounds::can_change(
+            rules,
+            ranking,
+            &Vec::from_iter(&open),
+        ));
     }
     let sheets = units.iter();
     let sheets = sheets.filter_map(|it| Some((it.unit, it.worksheet?, it.standing)));
@@ -65,7 +70,7 @@ pub fn delegates_can_change(
 ) -> bool {
     let units = units.iter().filter(|_| rules.delegation().is_some());
     let open: Vec<_> = units.filter_map(|it| OpenUnit::new(rules, it)).collect();
-    delegates::can_change((rules, roster), results, &Vec::from_iter(&open))
+    delegate_bounds::can_change((rules, roster), results, &Vec::from_iter(&open))
 }
 
 impl OutlookInput<'_> {
@@ -90,7 +95,7 @@ impl OutlookInput<'_> {
             };
         };
         let open = self.open_precincts(&area);
-        let can_change = bounds::can_change(self.rules, &ranking, &open);
+        let can_change = vote_bounds::can_change(self.rules, &ranking, &open);
         let is_plain = ranking.method().is_plain();
         if !is_plain && let Some((ahead, behind)) = self.closest_pair(&ranking) {
             outlook.questions = self.questions(&area, ahead.place, behind.place);
@@ -104,14 +109,15 @@ impl OutlookInput<'_> {
             || ranking.threshold().is_some()
             || outlook.questions.is_empty()
         {
-            outlook.questions = limit_questions(&open);
+            outlook.questions = questions_by_max_votes(&open);
         }
         if has_other_rival {
             outlook.decision = Decision::NotDecidableYet;
         }
         let (can_change, is_tied) = match &national {
             Some(it) => (
-                can_change || delegates::can_change((self.rules, self.roster), &counted, &open),
+                can_change
+                    || delegate_bounds::can_change((self.rules, self.roster), &counted, &open),
                 it.open().get() > 0,
             ),
             None => (can_change, !ranking.winners().tied.is_empty()),
@@ -159,7 +165,7 @@ impl OutlookInput<'_> {
 }
 
 /// The open precincts with their limits, the largest first.
-fn limit_questions(open: &[&OpenUnit<'_>]) -> Vec<OpenQuestion> {
+fn questions_by_max_votes(open: &[&OpenUnit<'_>]) -> Vec<OpenQuestion> {
     let questions = open.iter().map(|unit| OpenQuestion {
         unit: unit.unit.id.clone(),
         kind: unit.kind,

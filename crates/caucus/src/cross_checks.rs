@@ -15,11 +15,11 @@ use crate::rules::Rules;
 use crate::worksheet::Worksheet;
 
 /// With no more people than this, two precincts often have the same two columns by chance.
-const ROW_PEOPLE: u64 = 10;
+const CHANCE_ROW_PEOPLE: u64 = 10;
 
 /// A single column is the same by chance more often, so it must have more people than this, in at least [`COLUMN_MIN_GROUPS`]
 /// groups.
-const COLUMN_PEOPLE: u64 = 20;
+const CHANCE_COLUMN_PEOPLE: u64 = 20;
 const COLUMN_MIN_GROUPS: usize = 4;
 
 /// Sheets with a few short contests are often the same by chance: 6 of the 1,681 precincts of Iowa's primary of 2018 in
@@ -59,17 +59,17 @@ impl Prints {
             let cells = worksheet.column(*column);
             let sizes = cells.iter().map(|(_, size)| *size);
             let people = sizes.fold(0, u64::saturating_add);
-            let (text, groups) = column_print(*column, cells);
+            let (text, groups) = column_counts_text(*column, cells);
             all_text.push_str(&text);
-            if people > COLUMN_PEOPLE && groups >= COLUMN_MIN_GROUPS {
+            if people > CHANCE_COLUMN_PEOPLE && groups >= COLUMN_MIN_GROUPS {
                 prints.columns.push((*column, text));
             }
             first_people.get_or_insert(people);
         }
         let is_distinct = if rules.has_contests() {
-            is_distinctive(rules, worksheet)
+            is_unlikely_by_chance(rules, worksheet)
         } else {
-            columns.len() > 1 && first_people.is_some_and(|people| people > ROW_PEOPLE)
+            columns.len() > 1 && first_people.is_some_and(|people| people > CHANCE_ROW_PEOPLE)
         };
         prints.all = Some(all_text).filter(|_| is_distinct);
         prints
@@ -85,18 +85,18 @@ fn compared_columns(rules: &Rules) -> Vec<ColumnId> {
 }
 
 /// Whether a sheet with contests has enough votes that another precinct hardly has the same by chance.
-fn is_distinctive(rules: &Rules, worksheet: &Worksheet) -> bool {
+fn is_unlikely_by_chance(rules: &Rules, worksheet: &Worksheet) -> bool {
     let sheet = rules.parts().find_map(|part| worksheet.part(part));
     let votes = sheet.map_or(0, |sheet| sheet.total(rules.form().result()));
     let columns = rules.form().columns().iter();
     let cells = columns.flat_map(|column| worksheet.column(column.id));
     let filled = cells.filter(|(_, number)| *number > 0).count();
     let is_several = rules.parts().count() > 1 || rules.form().columns().len() > 1;
-    is_several && votes > ROW_PEOPLE && (filled >= SHEET_MIN_CELLS || votes > MANY_VOTES)
+    is_several && votes > CHANCE_ROW_PEOPLE && (filled >= SHEET_MIN_CELLS || votes > MANY_VOTES)
 }
 
 /// A column's name and every group with people, in order, and how many groups these are.
-fn column_print(column: ColumnId, cells: &[(Cell, u64)]) -> (String, usize) {
+fn column_counts_text(column: ColumnId, cells: &[(Cell, u64)]) -> (String, usize) {
     let mut text = String::with_capacity(PRINT_CAPACITY);
     text.push_str(column.as_str());
     let mut groups = 0_usize;
@@ -148,18 +148,18 @@ pub fn differences<N: Copy + Into<Option<u64>>>(
 
 impl Finding {
     /// Other precincts have the same counts in every column.
-    pub fn duplicate_row(rules: &Rules, twins: &[UnitId]) -> Self {
+    pub fn duplicate_row(rules: &Rules, duplicates: &[UnitId]) -> Self {
         let columns = compared_columns(rules);
         let names: Vec<&str> = columns.iter().map(ColumnId::as_str).collect();
-        let figures = duplicate_text(rules, &names.join(" and "), twins);
+        let figures = duplicate_text(rules, &names.join(" and "), duplicates);
         let cells = columns.into_iter().map(Cell::total);
         Self::new(FindingCode::DuplicateRow, cells.collect(), figures)
     }
 
     /// Other precincts have the same counts in one column.
-    pub fn duplicate_half(rules: &Rules, column: ColumnId, twins: &[UnitId]) -> Self {
+    pub fn duplicate_half(rules: &Rules, column: ColumnId, duplicates: &[UnitId]) -> Self {
         let cells = alloc::vec![Cell::total(column)];
-        let figures = duplicate_text(rules, column.as_str(), twins);
+        let figures = duplicate_text(rules, column.as_str(), duplicates);
         Self::new(FindingCode::DuplicateHalf, cells, figures)
     }
 

@@ -4,12 +4,12 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::alignment::Alignments;
+use crate::award_steps::{Step, join_groups, people_text};
 use crate::count::{Delegates, People};
 use crate::delegates::{Award, award, delegates_to_elect};
 use crate::phrases::counted;
 use crate::roster::{Kind, Unit};
 use crate::rules::Rules;
-use crate::steps::{Step, join_groups, persons};
 use crate::viability::{Viability, threshold};
 use crate::worksheet::Worksheet;
 
@@ -67,7 +67,10 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
 fn opening_line(unit: &Unit, attendees: People, to_elect: Delegates) -> String {
     let sentence = |subject: &str| {
         let delegates = counted(to_elect.get(), "delegate");
-        alloc::format!("{} signed in, and {subject}{delegates}", persons(attendees))
+        alloc::format!(
+            "{} signed in, and {subject}{delegates}",
+            people_text(attendees)
+        )
     };
     match &unit.kind {
         Kind::Precinct { .. } => sentence("the precinct elects "),
@@ -95,10 +98,13 @@ fn push_steps(
         for (group, size) in counts.last.iter().filter(|(_, size)| *size > People::ZERO) {
             match needed.viability(size) {
                 Viability::NotViable => {
-                    lines.push(alloc::format!("{group} has {}: not enough", persons(size)));
+                    lines.push(alloc::format!(
+                        "{group} has {}: not enough",
+                        people_text(size)
+                    ));
                 }
                 Viability::Viable if too_many => {
-                    lines.push(alloc::format!("{group} has {}: enough", persons(size)));
+                    lines.push(alloc::format!("{group} has {}: enough", people_text(size)));
                 }
                 Viability::Viable => {}
             }

@@ -150,7 +150,7 @@ impl fmt::Display for Step {
                 "{viable} groups are viable and there are {elect} delegates: the smallest must realign, and the others get one each"
             ),
             Self::Merged { group, size } => {
-                let people = persons(*size);
+                let people = people_text(*size);
                 write!(f, "{group} with {people} is the smallest and must realign")
             }
             Self::Rounded {
@@ -196,7 +196,7 @@ fn write_sums(f: &mut Formatter<'_>, given: Delegates, elect: Delegates) -> fmt:
 
 fn write_reduced(f: &mut Formatter<'_>, group: &GroupId, over: Part, to: Delegates) -> fmt::Result {
     let comparison = if over.above < 0 { "less" } else { "more" };
-    let share = VsShare(over);
+    let share = ShareDifference(over);
     write!(
         f,
         "{group} has {share}, and no group that may give one up has {comparison}: it gives one up and has {to}"
@@ -204,7 +204,7 @@ fn write_reduced(f: &mut Formatter<'_>, group: &GroupId, over: Part, to: Delegat
 }
 
 fn write_raised(f: &mut Formatter<'_>, group: &GroupId, under: Part, to: Delegates) -> fmt::Result {
-    let share = VsShare(Part {
+    let share = ShareDifference(Part {
         above: under.above.saturating_neg(),
         below: under.below,
     });
@@ -250,7 +250,7 @@ fn write_needed(
         numer: u128::from(attendees.get()).saturating_mul(u128::from(share.numerator())),
         denom: u128::from(share.denominator()),
     };
-    let room = persons(attendees);
+    let room = people_text(attendees);
     write!(f, "a group needs {share} of {room}: {exact}")?;
     let fits = exact.whole() == u128::from(people.get());
     match rounding {
@@ -273,7 +273,7 @@ fn write_rounded(
         numer: u128::from(size).saturating_mul(u128::from(elect)),
         denom: u128::from(denom),
     };
-    write!(f, "{group} has {}: ", persons(People::of_sum(size)))?;
+    write!(f, "{group} has {}: ", people_text(People::of_sum(size)))?;
     write!(f, "{size} x {elect} / {denom} = {share}")?;
     if share.remainder() == 0 && share.whole() == u128::from(to.get()) {
         return Ok(());
@@ -296,9 +296,9 @@ fn write_rounded(
 }
 
 /// How much a group has more or less than its share: `51/106 less than its share`.
-struct VsShare(Part);
+struct ShareDifference(Part);
 
-impl fmt::Display for VsShare {
+impl fmt::Display for ShareDifference {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let Part { above, below } = self.0;
         let part = above.unsigned_abs();
@@ -311,7 +311,7 @@ impl fmt::Display for VsShare {
 }
 
 /// `1 person`, `16 people`.
-pub(crate) fn persons(people: People) -> String {
+pub(crate) fn people_text(people: People) -> String {
     crate::counted_as(people.get(), "person", "people")
 }
 
