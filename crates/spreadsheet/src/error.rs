@@ -4,7 +4,7 @@ use std::fmt;
 use std::io;
 
 use caucus::{GroupId, MAX_WRITTEN};
-use text::NotText;
+use text::{NotText, is_digits};
 
 /// A place in a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -43,16 +43,11 @@ impl fmt::Display for SkippedLines {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { file, first, last } = self;
         if first == last {
-            write!(
-                f,
-                "`{file}`: skipped line {first}, which is above the column names"
-            )
+            write!(f, "`{file}`: skipped line {first}, which is")?;
         } else {
-            write!(
-                f,
-                "`{file}`: skipped lines {first} to {last}, which are above the column names"
-            )
+            write!(f, "`{file}`: skipped lines {first} to {last}, which are")?;
         }
+        f.write_str(" above the column names")
     }
 }
 
@@ -348,7 +343,6 @@ impl Wrong {
 
 /// Whether a number is written with an exponent.
 pub fn has_exponent(text: &str) -> bool {
-    let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     text.split_once(['e', 'E'])
         .is_some_and(|(number, exponent)| {
             is_digits(&number.replacen(['.', ','], "", 1))

@@ -8,4 +8,4 @@ mod table;
 
 pub use error::{Limit, Place, SkippedLines, TableError, WorkbookError, Wrong, has_exponent};
 pub use sum_label::{is_sum_label, is_sum_word};
-pub use table::{Likeness, Row, Table, is_table, table_in};
+pub use table::{Likeness, Row, Table, column_letters, is_table, table_in};

@@ -57,10 +57,7 @@ pub fn is_sum_label(words: &[String], is_county_word: impl Fn(&str) -> bool) -> 
             || is_county_word(word)
             || word.bytes().all(|byte| byte.is_ascii_digit())
     };
-    words.iter().any(is_sum_word)
-        && words
-            .iter()
-            .all(|word| is_sum_word(word) || is_optional(word))
+    words.iter().any(is_sum_word) && words.iter().all(|it| is_sum_word(it) || is_optional(it))
 }
 
 /// Whether only a sum has this word.

@@ -30,6 +30,7 @@ use crate::error::{Limit, Place, SkippedLines, TableError, Wrong, has_exponent};
 use body::Body;
 pub use header::Likeness;
 use header::{HeaderMatcher, normalize};
+pub use metadata::column_letters;
 use record::Record;
 use source::Source;
 
@@ -71,9 +72,8 @@ impl Table {
     /// Reads a whole file. Every name in `columns` must be in the header exactly once.
     pub fn read(path: &Path, columns: &[&str]) -> Result<Self, TableError> {
         let matcher = &|name: &str| {
-            columns
-                .contains(&normalize(name).as_str())
-                .then_some(Likeness::Exact)
+            let is_required = columns.contains(&normalize(name).as_str());
+            is_required.then_some(Likeness::Exact)
         };
         Self::open(path, columns, None, matcher)
     }
@@ -135,22 +135,11 @@ impl Table {
         body: Body,
         spec: HeaderSpec<'_>,
     ) -> Result<Self, TableError> {
-        let Body {
-            skipped,
-            header,
-            rows,
-            ..
-        } = body;
-        let width = rows
-            .iter()
-            .map(Record::width)
-            .fold(header.width(), usize::max);
-        let names: Vec<String> = header
-            .cells
-            .iter()
-            .take(width)
-            .map(|name| one_line(name))
-            .collect();
+        let (header, rows) = (body.header, body.rows);
+        let widths = rows.iter().map(Record::width);
+        let width = widths.fold(header.width(), usize::max);
+        let names = header.cells.iter().take(width);
+        let names: Vec<String> = names.map(|name| one_line(name)).collect();
         let table = Self {
             file: file.to_owned(),
             source,
@@ -158,7 +147,7 @@ impl Table {
             header: names,
             rows,
             decimal_mark: DecimalMark::Point,
-            skipped: skipped.map(|(first, last)| SkippedLines {
+            skipped: body.skipped.map(|(first, last)| SkippedLines {
                 file: file.to_owned(),
                 first,
                 last,
@@ -171,10 +160,9 @@ impl Table {
                 _ => return Err(table.field_error(header.line, name, Wrong::ColumnTwice)),
             }
         }
-        table
-            .rows
-            .iter()
-            .try_for_each(|row| table.check_length(row, &header))?;
+        for row in &table.rows {
+            table.check_length(row, &header)?;
+        }
         Ok(table)
     }
 
@@ -274,19 +262,15 @@ impl Table {
 /// Whether a file's name says that it is a table.
 pub fn is_table(path: &Path) -> bool {
     let extension = path.extension().unwrap_or_default();
-    EXTENSIONS
-        .iter()
-        .any(|known| extension.eq_ignore_ascii_case(known))
+    let is_extension = |known| extension.eq_ignore_ascii_case(known);
+    EXTENSIONS.into_iter().any(is_extension)
 }
 
 /// The table of this name in a folder; the CSV file if there is none.
 pub fn table_in(folder: &Path, name: &str) -> PathBuf {
     let path = |extension| folder.join(name).with_extension(extension);
-    EXTENSIONS
-        .into_iter()
-        .map(path)
-        .find(|path| path.exists())
-        .unwrap_or_else(|| path("csv"))
+    let existing = EXTENSIONS.into_iter().map(path).find(|it| it.exists());
+    existing.unwrap_or_else(|| path("csv"))
 }
 
 fn one_line(cell: &str) -> String {
@@ -300,22 +284,15 @@ fn too_large(file: &str, source: Limit) -> TableError {
 }
 
 fn field_error(file: &str, line: u64, field: &str, wrong: Wrong) -> TableError {
-    TableError::Field {
-        place: Place {
-            file: file.to_owned(),
-            line,
-            field: field.to_owned(),
-        },
-        wrong,
-    }
+    let (file, field) = (file.to_owned(), field.to_owned());
+    let place = Place { file, line, field };
+    TableError::Field { place, wrong }
 }
 
 /// Names the field that contains the invalid UTF-8, if the rest of the file can be read.
 fn not_utf8(file: &str, bytes: &[u8], line: u64, spec: HeaderSpec<'_>) -> TableError {
-    let lossy_text = text::decode(String::from_utf8_lossy(bytes).as_bytes());
-    let table = lossy_text
-        .ok()
-        .and_then(|text| Table::parse(file, &text, spec).ok());
+    let lossy_text = text::decode(String::from_utf8_lossy(bytes).as_bytes()).ok();
+    let table = lossy_text.and_then(|text| Table::parse(file, &text, spec).ok());
     let is_damaged = |cell: &String| cell.contains(char::REPLACEMENT_CHARACTER);
     let field = table.as_ref().and_then(|table| {
         let Record { cells, .. } = table.rows.iter().find(|row| row.line == line)?;
@@ -337,11 +314,8 @@ impl<'a> Row<'a> {
 
     /// A value of this row with spaces for its line breaks. They stay if the value seems to contain further rows.
     pub fn unwrapped(self, value: &str) -> String {
-        if self
-            .table
-            .source
-            .has_rows_in(value, self.table.header.len())
-        {
+        let Table { source, header, .. } = self.table;
+        if source.has_rows_in(value, header.len()) {
             value.to_owned()
         } else {
             one_line(value)
@@ -430,9 +404,6 @@ fn parse_count(text: &str, mark: DecimalMark) -> Result<u64, Wrong> {
             Wrong::NotACount(text.to_owned())
         }
     })?;
-    digits
-        .parse()
-        .ok()
-        .filter(|count| *count <= MAX_WRITTEN)
-        .ok_or_else(|| Wrong::TooLarge(text.to_owned()))
+    let count = digits.parse().ok().filter(|count| *count <= MAX_WRITTEN);
+    count.ok_or_else(|| Wrong::TooLarge(text.to_owned()))
 }

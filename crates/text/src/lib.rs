@@ -15,6 +15,6 @@ mod words;
 
 pub use encoding::{NotText, decode, windows_1252};
 pub use lines::{Lines, lines};
-pub use number::{DecimalMark, whole_digits, without_exponent};
+pub use number::{DecimalMark, is_digits, whole_digits, without_exponent};
 pub use typography::{name, straighten_quotes};
 pub use words::{has_any, words};

@@ -47,17 +47,11 @@ pub fn whole_digits(text: &str, mark: DecimalMark) -> Option<String> {
     if is_digits(whole) {
         return Some(whole.to_owned());
     }
-    let separator = whole
-        .chars()
-        .find(|character| !character.is_ascii_digit())?;
-    let is_separator = separator == mark.group_separator()
-        || matches!(
-            separator,
-            ' ' | '\u{a0}' | '\u{2009}' | '\u{202f}' | '\'' | '’'
-        );
+    let separator = whole.chars().find(|it| !it.is_ascii_digit())?;
+    let is_space_or_apostrophe = " \u{a0}\u{2009}\u{202f}'’".contains(separator);
     let mut groups = whole.split(separator);
     let first = groups.next()?;
-    let is_valid = is_separator
+    let is_valid = (separator == mark.group_separator() || is_space_or_apostrophe)
         && is_digits(first)
         && first.len() <= 3
         && !first.starts_with('0')
@@ -87,7 +81,8 @@ pub fn without_exponent(text: &str) -> Option<String> {
     Some(plain.trim_end_matches('0').trim_end_matches('.').to_owned())
 }
 
-fn is_digits(text: &str) -> bool {
+/// Whether a text has ASCII digits and nothing else.
+pub fn is_digits(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 

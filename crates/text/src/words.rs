@@ -28,9 +28,8 @@ pub fn words(text: &str) -> Vec<String> {
 
 /// Whether one of the words is among those of `known`, which are separated by spaces.
 pub fn has_any(words: &[String], known: &str) -> bool {
-    known
-        .split(' ')
-        .any(|it| words.iter().any(|word| word == it))
+    let mut known = known.split(' ');
+    known.any(|it| words.iter().any(|word| word == it))
 }
 
 #[cfg(test)]

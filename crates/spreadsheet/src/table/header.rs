@@ -49,23 +49,17 @@ impl Header {
     fn from_row(index: usize, records: &[Record], matcher: HeaderMatcher<'_>) -> Option<Self> {
         let record = records.get(index)?;
         // A printed report repeats its whole header on each page; data repeat single values.
-        let other_rows: Vec<&Record> = records
-            .iter()
-            .filter(|other| other.cells != record.cells)
-            .collect();
+        let other_rows = records.iter().filter(|other| other.cells != record.cells);
+        let other_rows: Vec<&Record> = other_rows.collect();
         let is_repeated = |&(column, cell): &(usize, &str)| {
             let mut other_rows = other_rows.iter();
             other_rows.any(|other| other.cells.get(column).is_some_and(|it| it == cell))
         };
-        let exact_hits = || {
-            record
-                .values()
-                .filter(|(_, cell)| matcher(cell) == Some(Likeness::Exact))
-        };
+        let is_exact = |(_, cell): &(usize, &str)| matcher(cell) == Some(Likeness::Exact);
+        let exact_hits = || record.values().filter(is_exact);
         let name_count = record.values().count();
-        let has_data = record
-            .values()
-            .any(|value| is_number(value.1) || is_repeated(&value));
+        let is_data = |value: (usize, &str)| is_number(value.1) || is_repeated(&value);
+        let has_data = record.values().any(is_data);
         let is_header = match exact_hits().filter(|value| !is_repeated(value)).count() {
             0 => {
                 let mut rows_above = records.iter().take(index);

@@ -35,10 +35,8 @@ pub(super) fn join(
     sheets: Vec<WorkbookSheet>,
     matcher: HeaderMatcher<'_>,
 ) -> Result<(Body, Vec<String>), WorkbookError> {
-    let tables: Vec<SheetTable> = sheets
-        .into_iter()
-        .map(|it| SheetTable::new(it, matcher))
-        .collect();
+    let tables = sheets.into_iter().map(|it| SheetTable::new(it, matcher));
+    let tables: Vec<SheetTable> = tables.collect();
     let columns = usual_columns(&tables).ok_or(WorkbookError::NoColumnNames)?;
     let (tables, odd_sheets): (Vec<SheetTable>, Vec<SheetTable>) =
         tables.into_iter().partition(|it| it.columns == columns);
@@ -90,10 +88,8 @@ impl SheetTable {
 
     /// The indexes of so many columns, in an order that is the same for all sheets with these names.
     fn order(&self, width: usize) -> Vec<usize> {
-        let names = &self.body.header.cells;
         let mut order: Vec<usize> = (0..width).collect();
-        order
-            .sort_by_cached_key(|column| column_key(names.get(*column).map_or("", String::as_str)));
+        order.sort_by_cached_key(|column| column_key(self.body.header.cell(*column)));
         order
     }
 }
@@ -131,16 +127,12 @@ fn line_stride(tables: &[SheetTable]) -> u64 {
 fn stack_sheets(tables: Vec<SheetTable>, stride: u64) -> Result<Body, Limit> {
     let widths = tables.iter().map(|sheet| sheet.body.header.cells.len());
     let width = widths.max().unwrap_or(0);
-    let (mut header, target_order, exact_hits) = tables
-        .first()
-        .map(|it| {
-            (
-                it.body.header.cells.clone(),
-                it.order(width),
-                it.body.exact_hits,
-            )
-        })
-        .unwrap_or_default();
+    let (mut header, target_order, exact_hits) = match tables.first() {
+        Some(it @ SheetTable { body, .. }) => {
+            (body.header.cells.clone(), it.order(width), body.exact_hits)
+        }
+        None => (Vec::new(), Vec::new(), 0),
+    };
     header.resize(width, String::new());
     header.push(SHEET_COLUMN.to_owned());
     let (mut rows, mut budget) = (Vec::new(), Budget::default());

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use text::{has_any, words};
+
 use super::header::HeaderMatcher;
 use super::record::Record;
 
@@ -51,14 +53,8 @@ enum Topic {
 impl SheetMetadata {
     /// Notes a number if its format shows it with zeros or dashes that the value lacks.
     pub(super) fn note_number(&mut self, position: Position, number: &str, format: Option<&str>) {
-        let formatted = match format {
-            Some(format) => apply_format(number, format),
-            None => self
-                .formats
-                .get(&position)
-                .and_then(|it| apply_format(number, it)),
-        };
-        if let Some(formatted) = formatted {
+        let format = format.or_else(|| self.formats.get(&position).map(String::as_str));
+        if let Some(formatted) = format.and_then(|format| apply_format(number, format)) {
             let text = format!("`{formatted}` is read as `{number}`, without its format");
             self.record_change(Topic::Numbers(position.1), position, text);
         }
@@ -85,12 +81,10 @@ impl SheetMetadata {
             filled_columns.extend(rows.values().flat_map(Record::values).map(|it| it.0));
         }
         let hidden_columns = within_ranges(self.hidden_columns, filled_columns.into_iter());
+        let hidden_columns: Vec<_> = hidden_columns.into_iter().map(column_letters).collect();
         let of_sheet = [
             hidden_warning("row", &hidden_rows.collect::<Vec<_>>()),
-            hidden_warning(
-                "column",
-                &hidden_columns.into_iter().map(letters).collect::<Vec<_>>(),
-            ),
+            hidden_warning("column", &hidden_columns),
             formula_warning,
         ];
         let of_sheet = of_sheet.into_iter().flatten().map(|text| PendingWarning {
@@ -133,16 +127,12 @@ impl PendingWarning {
         header: &Record,
         matcher: HeaderMatcher<'_>,
     ) -> Option<String> {
-        let name = |column: usize| header.cells.get(column).map_or("", String::as_str);
+        let name = |column: usize| header.cell(column);
         let is_read = |column: usize| name(column).is_empty() || matcher(name(column)).is_some();
         let is_relevant = match self.topic {
             Topic::Sheet => true,
             Topic::Numbers(column) => is_read(column),
-            Topic::Times(column) => {
-                let words = text::words(name(column));
-                let mut known = TIME_WORDS.split(' ');
-                is_read(column) && !known.any(|known| words.iter().any(|word| word == known))
-            }
+            Topic::Times(column) => is_read(column) && !has_any(&words(name(column)), TIME_WORDS),
         };
         is_relevant.then(|| format!("sheet `{sheet}`, {}", self.text))
     }
@@ -150,10 +140,7 @@ impl PendingWarning {
 
 /// Whether the code of a format has only zeros, dashes and a point, as `0000`, `00\-00` and `0.00` do.
 pub(super) fn is_padding(format: &str) -> bool {
-    (2..=MAX_FORMAT_CODE).contains(&format.len())
-        && format
-            .chars()
-            .all(|character| "0.-\\\"".contains(character))
+    (2..=MAX_FORMAT_CODE).contains(&format.len()) && format.chars().all(|it| "0.-\\\"".contains(it))
 }
 
 /// A number as its format shows it. `None` if it shows the same digits, or a count with decimals that are zero.
@@ -198,17 +185,13 @@ fn within_ranges(
 
 fn hidden_warning(noun: &str, names: &[String]) -> Option<String> {
     let plural = if names.len() == 1 { "" } else { "s" };
-    (!names.is_empty()).then(|| {
-        format!(
-            "{noun}{plural} {}: hidden, but read; delete what does not belong to the table",
-            short_list(names)
-        )
-    })
+    let advice = "hidden, but read; delete what does not belong to the table";
+    (!names.is_empty()).then(|| format!("{noun}{plural} {}: {advice}", short_list(names)))
 }
 
 /// `cell B4 and 2 more`
 fn describe_cells((row, column): Position, count: usize) -> String {
-    let first = format!("cell {}{}", letters(column), row.saturating_add(1));
+    let first = format!("cell {}{}", column_letters(column), row.saturating_add(1));
     match count.saturating_sub(1) {
         0 => first,
         more => format!("{first} and {more} more"),
@@ -216,12 +199,10 @@ fn describe_cells((row, column): Position, count: usize) -> String {
 }
 
 /// A column as a spreadsheet calls it: `A`, `AB`.
-fn letters(column: usize) -> String {
+pub fn column_letters(column: usize) -> String {
     let digits = std::iter::successors(Some(column), |number| (number / 26).checked_sub(1));
-    let letters: Vec<char> = digits
-        .filter_map(|digit| ('A'..='Z').nth(digit % 26))
-        .collect();
-    letters.into_iter().rev().collect()
+    let letters = digits.filter_map(|digit| ('A'..='Z').nth(digit % 26));
+    Vec::from_iter(letters).into_iter().rev().collect()
 }
 
 /// The first names, and how many follow.

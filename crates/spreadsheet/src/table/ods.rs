@@ -68,9 +68,7 @@ pub(super) fn scan(
 }
 
 fn table_or_row(name: &str) -> Option<&'static str> {
-    [TABLE_TAG, ROW_TAG]
-        .into_iter()
-        .find(|known| *known == name)
+    [TABLE_TAG, ROW_TAG].into_iter().find(|it| *it == name)
 }
 
 impl SheetScan {
@@ -102,10 +100,10 @@ impl SheetScan {
                 }
             }
             "table:table-cell" | "table:covered-table-cell" => self.enter_cell(tag, budget)?,
-            "text:s" => budget.spend(
-                0,
-                repeat_count(tag, "text:c")?.saturating_mul(self.cell_copies),
-            )?,
+            "text:s" => {
+                let spaces = repeat_count(tag, "text:c")?;
+                budget.spend(0, spaces.saturating_mul(self.cell_copies))?;
+            }
             _ => {}
         }
         Ok(())

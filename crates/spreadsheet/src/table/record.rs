@@ -31,6 +31,11 @@ impl Record {
         }
     }
 
+    /// The value in a column; empty beyond the end.
+    pub(super) fn cell(&self, column: usize) -> &str {
+        self.cells.get(column).map_or("", String::as_str)
+    }
+
     /// The cells that have a value, with their columns.
     pub(super) fn values(&self) -> impl Iterator<Item = (usize, &str)> {
         let cells = self.cells.iter().map(String::as_str).enumerate();
@@ -39,9 +44,8 @@ impl Record {
 
     /// The number of cells up to the last value.
     pub(super) fn width(&self) -> usize {
-        self.values()
-            .last()
-            .map_or(0, |(column, _)| column.saturating_add(1))
+        let last_value = self.values().last();
+        last_value.map_or(0, |(column, _)| column.saturating_add(1))
     }
 
     /// Whether it has only the names that Excel gives to the columns of a new table: `Column1`, `Column2`.
@@ -73,7 +77,7 @@ pub(super) fn records(
         let record = record?;
         let (line, byte) = record
             .position()
-            .map_or((1, 0), |position| (position.line(), position.byte()));
+            .map_or((1, 0), |it| (it.line(), it.byte()));
         // The reader skips empty lines before a record, but reports the position before them.
         let byte_offset = usize::try_from(byte).unwrap_or(usize::MAX);
         let rest = text.as_bytes().iter().skip(byte_offset);

@@ -81,10 +81,9 @@ impl Source {
         if sheets.is_empty() {
             return Err(WorkbookError::Empty);
         }
-        let joins = sheet_name.is_some_and(|name| is_same_name(name, ALL_SHEETS))
-            && !sheets
-                .iter()
-                .any(|sheet| is_same_name(&sheet.name, ALL_SHEETS));
+        let means_all = |name: &str| is_same_name(name, ALL_SHEETS);
+        let joins =
+            sheet_name.is_some_and(means_all) && !sheets.iter().any(|it| means_all(&it.name));
         let (sheet, (body, mut warnings)) = if joins {
             (None, join(sheets, matcher)?)
         } else {

@@ -164,10 +164,8 @@ fn extend_down(
 ) -> Result<(), Limit> {
     let text = records.get(&top).and_then(|row| row.cells.get(column));
     budget.spend(0, text.map_or(0, String::len))?;
-    let Some(name) = text
-        .filter(|text| text.contains(char::is_alphabetic))
-        .cloned()
-    else {
+    let name = text.filter(|text| text.contains(char::is_alphabetic));
+    let Some(name) = name.cloned() else {
         return Ok(());
     };
     for (_, record) in records.range_mut(top..=bottom.max(top)).skip(1) {

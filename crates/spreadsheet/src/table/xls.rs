@@ -70,15 +70,10 @@ pub(super) fn scan(bytes: &[u8]) -> Result<Vec<SheetMetadata>, WorkbookError> {
 
 fn workbook_stream(bytes: &[u8]) -> std::io::Result<Vec<u8>> {
     let mut file = cfb::CompoundFile::open(Cursor::new(bytes))?;
-    let name = if file.is_stream("Workbook") {
-        "Workbook"
-    } else {
-        "Book"
-    };
+    let is_current = file.is_stream("Workbook");
+    let source = file.open_stream(if is_current { "Workbook" } else { "Book" })?;
     let mut stream = Vec::new();
-    file.open_stream(name)?
-        .take(read_limit())
-        .read_to_end(&mut stream)?;
+    source.take(read_limit()).read_to_end(&mut stream)?;
     Ok(stream)
 }
 
@@ -193,13 +188,12 @@ impl Globals {
                     self.note_format((first, column), read_u16(number, 0), metadata);
                 }
             }
-            MERGED => metadata
-                .merged
-                .extend(bytes_from(body, 2).chunks(8).map(|range| {
-                    let [top, bottom, left, right] =
-                        [0, 2, 4, 6].map(|offset| read_u16(range, offset));
-                    ((top, left), (bottom, right))
-                })),
+            MERGED => {
+                for range in bytes_from(body, 2).chunks(8) {
+                    let [top, bottom, left, right] = [0, 2, 4, 6].map(|at| read_u16(range, at));
+                    metadata.merged.push(((top, left), (bottom, right)));
+                }
+            }
             _ => {}
         }
     }

@@ -17,13 +17,8 @@ struct ZipEntries(BTreeMap<Vec<u8>, usize>);
 
 /// The metadata of all sheets, in their order.
 pub(super) fn scan(archive: &mut Archive<'_>) -> Result<Vec<SheetMetadata>, WorkbookError> {
-    let entries = ZipEntries(
-        archive
-            .file_names_raw()
-            .map(normalize_path)
-            .zip(0..)
-            .collect(),
-    );
+    let paths = archive.file_names_raw().map(normalize_path);
+    let entries = ZipEntries(paths.zip(0..).collect());
     let mut main = String::new();
     each_tag(archive, entries.require("_rels/.rels")?, |_, tag| {
         if attribute(tag, "Type")?.ends_with("/relationships/officeDocument") {
@@ -37,13 +32,11 @@ pub(super) fn scan(archive: &mut Archive<'_>) -> Result<Vec<SheetMetadata>, Work
         check_styles(archive, styles)?;
     }
     let sheets = sheet_entries(archive, &entries, folder, file)?;
-    sheets
-        .into_iter()
-        .map(|entry| match entry {
-            Some(entry) => read_metadata(archive, entry),
-            None => Ok(SheetMetadata::default()),
-        })
-        .collect()
+    let metadata = sheets.into_iter().map(|entry| match entry {
+        Some(entry) => read_metadata(archive, entry),
+        None => Ok(SheetMetadata::default()),
+    });
+    metadata.collect()
 }
 
 impl ZipEntries {
@@ -133,12 +126,9 @@ fn read_metadata(archive: &mut Archive<'_>, entry: usize) -> Result<SheetMetadat
                 }
             }
             "col" if is_hidden(tag)? => {
-                if let (Some(first), Some(last)) =
-                    (number_attr(tag, "min")?, number_attr(tag, "max")?)
-                {
-                    let range = (to_index(first), to_index(last));
-                    metadata.hidden_columns.push(range);
-                }
+                let range = number_attr(tag, "min")?.zip(number_attr(tag, "max")?);
+                let range = range.map(|(first, last)| (to_index(first), to_index(last)));
+                metadata.hidden_columns.extend(range);
             }
             "c" => {
                 let stated_position = position(&attribute(tag, "r")?);

@@ -20,13 +20,11 @@ pub(super) fn each_event(
     let mut buffer = Vec::new();
     loop {
         buffer.clear();
-        let event = reader
-            .read_event_into(&mut buffer)
-            .map_err(WorkbookError::damaged)?;
-        if matches!(event, Event::Eof) {
-            return Ok(());
+        match reader.read_event_into(&mut buffer) {
+            Ok(Event::Eof) => return Ok(()),
+            Ok(event) => visit(&event)?,
+            Err(_) => return Err(WorkbookError::Damaged),
         }
-        visit(&event)?;
     }
 }
 
@@ -49,8 +47,7 @@ pub(super) fn attribute<'a>(
     tag: &'a BytesStart<'_>,
     name: &str,
 ) -> Result<Cow<'a, str>, WorkbookError> {
-    let found = tag
-        .try_get_attribute(name)
-        .map_err(WorkbookError::damaged)?;
+    let found = tag.try_get_attribute(name);
+    let found = found.map_err(WorkbookError::damaged)?;
     Ok(found.map(|it| it.value).unwrap_or_default())
 }
