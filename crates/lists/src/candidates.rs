@@ -70,9 +70,8 @@ pub fn rules_of_count(
 ) -> Result<Rules> {
     warn_of_non_candidates(&[names], warn);
     let rules_error = |why| ListError::new("cannot make a rule file").why([why]);
-    let rules = night
-        .rules_won_by(names, ballot, winning)
-        .map_err(rules_error)?;
+    let rules = night.rules_won_by(names, ballot, winning);
+    let rules = rules.map_err(rules_error)?;
     names::rules(&rules.to_string()).map_err(|error| rules_error(error.what))?;
     Ok(rules)
 }
@@ -82,13 +81,8 @@ fn warn_of_non_candidates(contests: &[&[String]], warn: Warn) {
     for warning in doubtful_line_warnings(contests) {
         warn(&warning);
     }
-    let non_candidates: BTreeSet<&str> = contests
-        .iter()
-        .copied()
-        .flatten()
-        .map(String::as_str)
-        .filter(|name| is_no_candidate(name))
-        .collect();
+    let names = contests.iter().copied().flatten().map(String::as_str);
+    let non_candidates: BTreeSet<&str> = names.filter(|name| is_no_candidate(name)).collect();
     if !non_candidates.is_empty() {
         warn(&format!(
             "these are no candidates, and are left out: {}; chairs report a ballot without a valid vote as blank or rejected",
@@ -138,9 +132,8 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
         })?;
         let mut first_lines = text.lines().take(MAX_HEADER_LINES);
         if !first_lines.any(is_header) {
-            return Ok(CandidateList::from_names(
-                text.lines().map(str::to_owned).collect(),
-            ));
+            let names = text.lines().map(str::to_owned).collect();
+            return Ok(CandidateList::from_names(names));
         }
     }
     let read_error = ListError::new("the list of candidates cannot be read");
@@ -161,12 +154,9 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
         .min();
     let exact_column = best_column.filter(|(.., name)| name.to_lowercase().contains("candidat"));
     let only_column = (table.header().len() == 1).then_some(0);
-    let name_columns = CandidateColumns::find(
-        &table,
-        exact_column.map(|it| it.1),
-        best_column.map(|it| it.1).or(only_column),
-    )
-    .ok_or_else(no_names_error)?;
+    let vague_column = best_column.map(|it| it.1).or(only_column);
+    let name_columns = CandidateColumns::find(&table, exact_column.map(|it| it.1), vague_column)
+        .ok_or_else(no_names_error)?;
     let names = table.rows().map(|row| name_columns.name(row)).collect();
     let terms = ContestColumns::of_one_contest(&table, name_columns).terms(&table);
     let (winning, delegates, warnings) = terms.map_err(|why| read_error.why([why]))?;

@@ -66,10 +66,8 @@ pub fn assign(
             return Err(line_error(person.line, &why));
         };
         if !is_free(number) {
-            return Err(line_error(
-                person.line,
-                &format!("two people have the number {number}"),
-            ));
+            let why = format!("two people have the number {number}");
+            return Err(line_error(person.line, &why));
         }
         let ends = cards.holders.iter().find(|it| it.number.0 == number);
         new_cards.push(NumberedPerson {
@@ -84,9 +82,8 @@ pub fn assign(
 /// Refuses to give a person's number to another.
 pub fn check_owners(new_cards: &[NumberedPerson]) -> Result<()> {
     let takeovers = new_cards.iter().filter(|card| card.is_taken_over());
-    let takeovers: Vec<String> = takeovers
-        .filter_map(NumberedPerson::describe_replaced)
-        .collect();
+    let takeovers = takeovers.filter_map(NumberedPerson::describe_replaced);
+    let takeovers: Vec<String> = takeovers.collect();
     if takeovers.is_empty() {
         return Ok(());
     }

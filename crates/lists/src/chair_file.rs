@@ -32,23 +32,20 @@ impl<'f> ChairFile<'f> {
     ) -> Result<Self> {
         let kinds = ColumnKind::OF_CHAIRS;
         let table = read_list(file, sheet, ("chairs", kinds), overrides, warn)?;
-        let column_error = |what: String| {
+        let column_error = |what: &str| {
             ListError::new(what)
                 .why([describe_columns(&table)])
                 .advise("name the column with --column WHAT=HEADER; `tally headquarters chairs --help` lists every WHAT")
         };
         let choices = with_sheet_choice(&table, sheet, overrides);
-        let columns = Columns::among(kinds, &table, &choices).map_err(column_error)?;
+        let columns = Columns::among(kinds, &table, &choices).map_err(|it| column_error(&it))?;
         let has_column = |kind| columns.place(kind).is_some();
         if !has_column(ColumnKind::Name) && !has_column(ColumnKind::Id) {
-            return Err(column_error(
-                "no column looks like the names of the precincts".to_owned(),
-            ));
+            let what = "no column looks like the names of the precincts";
+            return Err(column_error(what));
         }
         if !has_column(ColumnKind::Phone) {
-            return Err(column_error(
-                "no column looks like telephone numbers".to_owned(),
-            ));
+            return Err(column_error("no column looks like telephone numbers"));
         }
         Ok(Self {
             file,
@@ -78,10 +75,8 @@ impl<'f> ChairFile<'f> {
         warn_of_skipped(&reading, warn);
         let chairs = reading.chairs;
         if chairs.is_empty() || !remove && chairs.iter().all(|chair| chair.people.is_empty()) {
-            let what = format!(
-                "`{}` has no people; nothing was loaded",
-                self.file.display()
-            );
+            let file = self.file.display();
+            let what = format!("`{file}` has no people; nothing was loaded");
             return Err(ListError::new(what).advise(
                 "fill in names and telephone numbers; to remove the chairs of the listed precincts, give --remove",
             ));
@@ -109,11 +104,8 @@ fn warn_of_skipped(reading: &ChairReading, warn: Warn) {
 }
 
 fn warn_of_late_ends(chairs: &[ListedChair], clock: &Clock, warn: Warn) {
-    if chairs
-        .iter()
-        .filter_map(end_time)
-        .any(|end| end > clock.closes)
-    {
+    let mut end_times = chairs.iter().filter_map(end_time);
+    if end_times.any(|end| end > clock.closes) {
         let closes = clock.words(clock.closes);
         warn(&format!(
             "caucuses end after this rehearsal closes at {closes}; their chairs will not appear as late"

@@ -48,10 +48,9 @@ impl<'f> ContestFile<'f> {
             let (file, unused) = (file.display(), unused.join(", "));
             warn(&format!("`{file}`: these columns are not used: {unused}"));
         }
-        columns
-            .doubts(&table, &contests)
-            .iter()
-            .for_each(|doubt| warn(doubt));
+        for doubt in columns.doubts(&table, &contests) {
+            warn(&doubt);
+        }
         Ok(Self { file, contests })
     }
 
@@ -104,10 +103,8 @@ impl<'f> ContestFile<'f> {
 /// The names of the sheets with the precincts and with the contests, if a workbook has both.
 pub fn both_sheets(workbook: &Path) -> Option<[String; 2]> {
     let precinct_likeness = |cell: &str| Columns::likeness(ColumnKind::OF_PRECINCTS, cell, &[]);
-    let precincts = Table::read_any(workbook, None, precinct_likeness)
-        .ok()?
-        .sheet()?
-        .to_owned();
+    let precincts = Table::read_any(workbook, None, precinct_likeness).ok()?;
+    let precincts = precincts.sheet()?.to_owned();
     let contests = Table::read_any(workbook, None, ContestColumns::likeness).ok()?;
     ContestColumns::find(&contests).ok()?;
     let contests = contests.sheet().filter(|it| *it != precincts)?.to_owned();

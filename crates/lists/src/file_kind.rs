@@ -41,12 +41,8 @@ impl ExpectedFileKind {
         let Some(found) = FoundFileKind::detect(path).filter(|found| !self.accepts(*found)) else {
             return Ok(());
         };
-        let path_text = path.display();
-        let what = format!(
-            "`{path_text}` is {}, not {}",
-            found.description(),
-            self.description()
-        );
+        let (actual, expected) = (found.description(), self.description());
+        let what = format!("`{}` is {actual}, not {expected}", path.display());
         Err(ListError::new(what).advise(self.remedy(found, path)))
     }
 
@@ -56,16 +52,15 @@ impl ExpectedFileKind {
     }
 
     const fn accepts(self, found: FoundFileKind) -> bool {
-        matches!(
-            (self, found),
-            (Self::Roster, FoundFileKind::Roster)
-                | (Self::Rules, FoundFileKind::Rules)
-                | (
-                    Self::People | Self::Precincts,
-                    FoundFileKind::Table | FoundFileKind::Workbook
-                )
-                | (Self::Releases, FoundFileKind::Releases)
-        )
+        match found {
+            FoundFileKind::Roster => matches!(self, Self::Roster),
+            FoundFileKind::Rules => matches!(self, Self::Rules),
+            FoundFileKind::Table | FoundFileKind::Workbook => {
+                matches!(self, Self::People | Self::Precincts)
+            }
+            FoundFileKind::Releases => matches!(self, Self::Releases),
+            FoundFileKind::Folder => false,
+        }
     }
 
     const fn description(self) -> &'static str {

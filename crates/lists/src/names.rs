@@ -31,19 +31,13 @@ pub fn rules(text: &str) -> Result<Rules, LineError> {
 
 /// Why a name is refused in a new election, and what to do; `None` if it is accepted.
 pub fn fault(name: &str) -> Option<String> {
-    if let Some(first_char) = name
-        .chars()
-        .next()
-        .filter(|first_char| FORMULA_PREFIXES.contains(first_char))
-    {
+    if let Some(first_char) = FORMULA_PREFIXES.iter().find(|it| name.starts_with(**it)) {
         return Some(format!(
             "`{name}` begins with `{first_char}`, and spreadsheets would calculate it as a formula; begin the name with a \
              letter, a digit or a quotation mark"
         ));
     }
-    let mark = name
-        .chars()
-        .find(|character| is_direction_mark(*character))?;
+    let mark = name.chars().find(|it| is_direction_mark(*it))?;
     Some(format!(
         "`{name}` contains an invisible character (U+{:04X}) that reverses the reading direction; type the name again",
         u32::from(mark)
@@ -68,14 +62,8 @@ pub fn print_fault(name: &str) -> Option<String> {
 fn check_names<'n>(text: &str, names: impl Iterator<Item = &'n str>) -> Result<(), LineError> {
     let mut faults = names.filter_map(|name| {
         let what = fault(name)?;
-        let ends_with_name = |line: &str| {
-            line.strip_suffix(name)
-                .is_some_and(|before| before.ends_with(' '))
-        };
-        let before = text
-            .lines()
-            .take_while(|line| !ends_with_name(line))
-            .count();
+        let ending = format!(" {name}");
+        let before = text.lines().take_while(|it| !it.ends_with(&ending)).count();
         let line = u32::try_from(before).unwrap_or(u32::MAX).saturating_add(1);
         Some(LineError { line, what })
     });
@@ -86,9 +74,7 @@ fn check_names<'n>(text: &str, names: impl Iterator<Item = &'n str>) -> Result<(
 fn check_direction(text: &str) -> Result<(), LineError> {
     for (line, number) in text.lines().zip(1..) {
         if line.contains(is_direction_mark) {
-            let name = line
-                .split(' ')
-                .rfind(|word| word.contains(is_direction_mark));
+            let name = line.split(' ').rfind(|it| it.contains(is_direction_mark));
             let what = name.and_then(fault).unwrap_or_default();
             return Err(LineError { line: number, what });
         }

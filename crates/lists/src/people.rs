@@ -48,11 +48,9 @@ pub fn people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
     for row in table.rows() {
         let line = row.line();
         let role = parse_role(row.text("role")).ok_or_else(|| {
-            line_error(
-                line,
-                &format!("`{}` is not a role at headquarters", row.text("role")),
-            )
-            .advise("a role is operator, reviewer, supervisor, publisher or mailbox")
+            let why = format!("`{}` is not a role at headquarters", row.text("role"));
+            line_error(line, &why)
+                .advise("a role is operator, reviewer, supervisor, publisher or mailbox")
         })?;
         let number = row.optional("number").filter(|number| !number.is_empty());
         let number = number.map(|number| {

@@ -54,10 +54,10 @@ impl<'a> PrecinctFile<'a> {
                 Columns::label(&table, *index)
             ));
         }
-        if overrides.iter().all(|it| it.kind() != ColumnKind::Voters) {
-            columns
-                .doubt_about_voters(&table)
-                .inspect(|doubt| warn(doubt));
+        if overrides.iter().all(|it| it.kind() != ColumnKind::Voters)
+            && let Some(doubt) = columns.doubt_about_voters(&table)
+        {
+            warn(&doubt);
         }
         Ok(Self {
             file,
@@ -133,11 +133,10 @@ impl<'a> PrecinctFile<'a> {
 
 fn guess_columns(table: &Table, night: Night, choices: &[Choice]) -> Result<Columns> {
     let column_error = |what: &str, remedy: &str| {
+        let advice = format!("{remedy}; `tally election import --help` lists every WHAT");
         ListError::new(what)
             .why([describe_columns(table)])
-            .advise(format!(
-                "{remedy}; `tally election import --help` lists every WHAT"
-            ))
+            .advise(advice)
     };
     let columns = Columns::guess(table, night, choices)
         .map_err(|what| column_error(&what, "correct --column WHAT=HEADER or leave it out"))?;
@@ -165,22 +164,15 @@ pub fn warn_of_ids(previous: Option<&Roster>, roster: &Roster, precincts: &[Prec
 
 /// Names the precincts of `roster` that `other` lacks.
 fn warn_of_missing(roster: &Roster, other: &Roster, what: &str, warn: Warn) {
-    let missing = || {
-        roster
-            .precincts()
-            .filter(|unit| other.unit(&unit.id).is_none())
-    };
-    let labels: Vec<String> = missing()
-        .take(MAX_LISTED)
-        .map(|unit| format!("{} (`{}`)", unit.name, unit.id))
-        .collect();
-    match missing().count() {
+    let mut missing: Vec<_> = roster.precincts().collect();
+    missing.retain(|unit| other.unit(&unit.id).is_none());
+    let listed = missing.iter().take(MAX_LISTED);
+    let labels = listed.map(|unit| format!("{} (`{}`)", unit.name, unit.id));
+    let labels = labels.collect::<Vec<_>>().join(", ");
+    match missing.len() {
         0 => {}
-        1..=MAX_LISTED => warn(&format!("{what}: {}", labels.join(", "))),
-        count => warn(&format!(
-            "{what}: {count} precincts, such as {}",
-            labels.join(", ")
-        )),
+        1..=MAX_LISTED => warn(&format!("{what}: {labels}")),
+        count => warn(&format!("{what}: {count} precincts, such as {labels}")),
     }
 }
 

@@ -36,12 +36,10 @@ impl ImportAttempt<'_> {
                 Some(self.join_advice()).filter(|lines| !lines.is_empty())?,
             ),
         };
-        let area_advice = Vec::from_iter(self.advice_without_area(columns));
-        Some(
-            [vec![first_line], join_advice, area_advice]
-                .concat()
-                .join("\n"),
-        )
+        let mut lines = vec![first_line];
+        lines.extend(join_advice);
+        lines.extend(self.advice_without_area(columns));
+        Some(lines.join("\n"))
     }
 
     /// The guess may have put an area in front of the name that is only the town of a polling place.
@@ -107,11 +105,8 @@ impl ImportAttempt<'_> {
     /// `6 precincts with 1200 voters`.
     fn describe(&self, roster: &Roster) -> String {
         let precincts = counted(roster.unit_count(), "precinct");
-        let noun = if self.night.awards() {
-            "delegate"
-        } else {
-            "voter"
-        };
+        let has_delegates = self.night.awards();
+        let noun = if has_delegates { "delegate" } else { "voter" };
         let sizes = roster.units().filter_map(Unit::size);
         match sizes.reduce(u64::saturating_add) {
             Some(size) => format!("{precincts} with {}", counted(size, noun)),

@@ -131,14 +131,12 @@ const MAX_QUOTED_CHARS: usize = 40;
 
 /// Names every line by its number, and the first ones also by their text.
 pub fn named_lines(lines: &[NamedLine]) -> String {
-    let labels = lines
-        .iter()
-        .take(MAX_LISTED)
-        .map(|NamedLine { line, text }| {
-            let start: String = text.chars().take(MAX_QUOTED_CHARS).collect();
-            let ellipsis = if start == *text { "" } else { "…" };
-            format!("line {line} ({start}{ellipsis})")
-        });
+    let label = |NamedLine { line, text }: &NamedLine| {
+        let start: String = text.chars().take(MAX_QUOTED_CHARS).collect();
+        let ellipsis = if start == *text { "" } else { "…" };
+        format!("line {line} ({start}{ellipsis})")
+    };
+    let labels = lines.iter().take(MAX_LISTED).map(label);
     let line_numbers = lines.iter().skip(MAX_LISTED).map(|it| it.line.to_string());
     labels.chain(line_numbers).collect::<Vec<_>>().join(", ")
 }

@@ -17,4 +17,4 @@ pub use encoding::{NotText, decode, windows_1252};
 pub use lines::{Lines, lines};
 pub use number::{DecimalMark, is_digits, whole_digits, without_exponent};
 pub use typography::{name, straighten_quotes};
-pub use words::{has_any, words};
+pub use words::{has_any, is_among, words};

@@ -26,10 +26,14 @@ pub fn words(text: &str) -> Vec<String> {
     plain.split_whitespace().map(str::to_owned).collect()
 }
 
-/// Whether one of the words is among those of `known`, which are separated by spaces.
+/// Whether the word is among those of `known`, which are separated by spaces.
+pub fn is_among(word: &str, known: &str) -> bool {
+    known.split(' ').any(|it| it == word)
+}
+
+/// Whether one of the words [`is_among`] those of `known`.
 pub fn has_any(words: &[String], known: &str) -> bool {
-    let mut known = known.split(' ');
-    known.any(|it| words.iter().any(|word| word == it))
+    words.iter().any(|word| is_among(word, known))
 }
 
 #[cfg(test)]

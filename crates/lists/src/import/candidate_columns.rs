@@ -1,7 +1,7 @@
 //! Finds the columns with the candidates' names.
 
 use spreadsheet::{Row, Table};
-use text::has_any;
+use text::{has_any, is_among};
 
 use super::column_kind::header_words;
 
@@ -30,13 +30,10 @@ impl CandidateColumns {
 
     /// The columns of a table. `exact` is a column such as `Candidate`, and `vague` one such as `Name`.
     pub fn find(table: &Table, exact: Option<usize>, vague: Option<usize>) -> Option<Self> {
-        let has_values = |index: &usize| table.rows().any(|row| !row.cell(*index).is_empty());
+        let has_values = |index: usize| table.rows().any(|row| !row.cell(index).is_empty());
         let find_column = |fits: &dyn Fn(&str) -> bool| {
-            let headings = table.header().iter().enumerate();
-            headings
-                .filter(|(_, cell)| fits(cell))
-                .map(|(index, _)| index)
-                .find(has_values)
+            let mut headings = table.header().iter().enumerate();
+            headings.position(|(index, cell)| fits(cell) && has_values(index))
         };
         let whole_name = exact
             .or_else(|| find_column(&is_ballot_name))
@@ -48,7 +45,7 @@ impl CandidateColumns {
             _ => None,
         };
         // `pol_first_name` is a candidate's only if no other column is: `Treasurer first name` has the same form.
-        let is_prefixed_part = |cell: &str, part: &str| matches!(&distinctive_words(cell)[..], [_, last] if part.split(' ').any(|it| it == last));
+        let is_prefixed_part = |cell: &str, part: &str| matches!(&distinctive_words(cell)[..], [_, last] if is_among(last, part));
         let single_column = |index: Option<usize>| Some(vec![index?]);
         single_column(whole_name)
             .or_else(|| parts(is_name_part))
@@ -60,17 +57,15 @@ impl CandidateColumns {
     /// A row's name on one line.
     pub fn name(&self, row: Row<'_>) -> String {
         let parts = self.0.iter().map(|index| row.unwrapped(row.cell(*index)));
-        parts
-            .filter(|part| !part.is_empty())
-            .collect::<Vec<_>>()
-            .join(" ")
+        let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
+        parts.join(" ")
     }
 }
 
 /// The words of a heading that tell it from other names.
 fn distinctive_words(cell: &str) -> Vec<String> {
     let mut words = header_words(cell);
-    words.retain(|word| !FILLER_WORDS.split(' ').any(|it| it == word));
+    words.retain(|word| !is_among(word, FILLER_WORDS));
     words
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use caucus::{ContestId, Group, GroupId, TOKEN_MAX};
-use text::words;
+use text::{is_among, words};
 
 use super::ids::short_id;
 
@@ -46,11 +46,8 @@ pub fn groups(names: &[String]) -> Result<Vec<Group>, String> {
     for (index, name) in names.iter().enumerate() {
         let is_unique =
             |all: &&Vec<String>| all.iter().filter(|it| Some(*it) == all.get(index)).count() == 1;
-        let name_id = ids
-            .iter()
-            .find(is_unique)
-            .or_else(|| ids.last())
-            .and_then(|all| all.get(index));
+        let unique_ids = ids.iter().find(is_unique).or_else(|| ids.last());
+        let name_id = unique_ids.and_then(|all| all.get(index));
         let id = match (answers.as_ref().and_then(|all| all.get(index)), name_id) {
             (Some(answer), _) => (*answer).to_owned(),
             (None, Some(id)) if !id.is_empty() || words(name).is_empty() => id.clone(),
@@ -58,10 +55,8 @@ pub fn groups(names: &[String]) -> Result<Vec<Group>, String> {
         };
         let id = GroupId::parse(&id)
             .map_err(|_| format!("`{name}` has no letter; write the candidate's name"))?;
-        if let Some(other) = groups
-            .iter()
-            .find(|it| it.id == id || words(&it.name) == words(name))
-        {
+        let is_same = |it: &&Group| it.id == id || words(&it.name) == words(name);
+        if let Some(other) = groups.iter().find(is_same) {
             return Err(format!(
                 "`{name}` cannot be told from `{}`; write both names in full, or one of them once",
                 other.name
@@ -76,44 +71,19 @@ pub fn groups(names: &[String]) -> Result<Vec<Group>, String> {
 /// Whether a line of a list of results counts ballots that have no valid vote.
 pub(super) fn is_blank_ballots(name: &str) -> bool {
     let mut words = words(name);
-    words.retain(|word| {
-        !["vote", "votes", "ballot", "ballots", "or", "and"].contains(&word.as_str())
-    });
-    let blank_words = [
-        "over",
-        "under",
-        "overvote",
-        "overvotes",
-        "undervote",
-        "undervotes",
-        "blank",
-        "blanks",
-        "void",
-        "spoiled",
-        "spoilt",
-        "invalid",
-    ];
+    words.retain(|word| !is_among(word, "vote votes ballot ballots or and"));
+    let blank_words = "over under overvote overvotes undervote undervotes blank blanks void spoiled spoilt invalid";
     let is_rejected = |word: &String| word == "rejected" && name.to_lowercase().contains("ballot");
     // `Over` and `Under` alone may be answers.
     let is_answer_word = matches!(name.to_lowercase().as_str(), "over" | "under");
-    !words.is_empty()
-        && !is_answer_word
-        && words
-            .iter()
-            .all(|it| blank_words.contains(&it.as_str()) || is_rejected(it))
+    let means_blank = |word: &String| is_among(word, blank_words) || is_rejected(word);
+    !words.is_empty() && !is_answer_word && words.iter().all(means_blank)
 }
 
 /// Whether a line counts blank ballots, or is a sum.
 pub fn is_no_candidate(name: &str) -> bool {
-    let sum_labels = [
-        "total",
-        "totals",
-        "totalvotes",
-        "totalvotescast",
-        "ballotscast",
-        "registeredvoters",
-    ];
-    is_blank_ballots(name) || sum_labels.contains(&words(name).concat().as_str())
+    let sum_labels = "total totals totalvotes totalvotescast ballotscast registeredvoters";
+    is_blank_ballots(name) || is_among(&words(name).concat(), sum_labels)
 }
 
 /// Whether a cell names somebody or something that can be elected.
@@ -127,9 +97,7 @@ pub(super) fn is_person_name(name: &str) -> bool {
 /// `yes`, `no` or `abstain` for a name that begins or ends with such a word: `Approved`, `Bonds No`.
 fn answer_id(name: &str) -> Option<&'static str> {
     let name_words = words(name);
-    let mut end_words = [name_words.first(), name_words.last()]
-        .into_iter()
-        .flatten();
+    let mut end_words = name_words.first().into_iter().chain(name_words.last());
     end_words.find_map(|word| match word.as_str() {
         "yes" | "si" | "for" | "aye" | "ayes" | "yea" | "favor" | "favour" | "approve"
         | "approved" | "accept" | "accepted" | "adopt" | "adopted" | "support" => Some("yes"),
@@ -142,10 +110,8 @@ fn answer_id(name: &str) -> Option<&'static str> {
 
 /// The ids of these names, if they are one answer in favour, one against, and perhaps abstentions.
 fn answer_ids(names: &[String]) -> Option<Vec<&'static str>> {
-    let ids: Vec<_> = names
-        .iter()
-        .map(|name| answer_id(name))
-        .collect::<Option<_>>()?;
+    let ids = names.iter().map(|name| answer_id(name));
+    let ids: Vec<_> = ids.collect::<Option<_>>()?;
     let distinct_ids: BTreeSet<_> = ids.iter().copied().collect();
     (distinct_ids.len() == ids.len() && distinct_ids.contains("yes") && distinct_ids.contains("no"))
         .then_some(ids)
@@ -156,24 +122,15 @@ pub fn is_write_ins(name: &str) -> bool {
     const FILLER_WORDS: &str =
         "all candidates misc miscellaneous other others total totals unassigned unresolved votes";
     let mut name_words = words(name);
-    name_words.retain(|word| !FILLER_WORDS.split(' ').any(|it| it == word));
-    let names = [
-        "writein",
-        "writeins",
-        "scattering",
-        "scatterings",
-        "scattered",
-        "candidatosnoregistrados",
-    ];
-    names.contains(&name_words.concat().as_str())
+    name_words.retain(|word| !is_among(word, FILLER_WORDS));
+    let names = "writein writeins scattering scatterings scattered candidatosnoregistrados";
+    is_among(&name_words.concat(), names)
 }
 
 /// Whether these are the answers to a question, such as `Yes` and `No`.
 pub fn is_question(names: &[String]) -> bool {
-    let names = names
-        .iter()
-        .filter(|name| !is_no_candidate(name) && !is_write_ins(name));
-    let names: Vec<String> = names.cloned().collect();
+    let mut names = names.to_vec();
+    names.retain(|name| !is_no_candidate(name) && !is_write_ins(name));
     names.len() > 1 && names.iter().all(|name| caucus::is_answer(name))
         || answer_ids(&names).is_some()
 }
@@ -257,10 +214,8 @@ fn with_prefix(prefix: &str, id: &GroupId) -> Result<GroupId, String> {
 fn without_remarks(name: &str) -> String {
     let unbracketed: Vec<&str> = name.split(['(', ')', '[', ']']).step_by(2).collect();
     let unbracketed = unbracketed.join(" ");
-    let first = unbracketed
-        .split('/')
-        .next()
-        .filter(|first| !words(first).is_empty());
+    let first = unbracketed.split('/').next();
+    let first = first.filter(|first| !words(first).is_empty());
     first.unwrap_or(name).to_owned()
 }
 
@@ -275,25 +230,17 @@ fn latin_id(name: &str) -> String {
 fn last_name(name: &str) -> String {
     let plain = without_remarks(name);
     let name = plain.as_str();
-    let name_part = name.split_once(',').map_or(name, |(last, first)| {
-        let is_suffix = words(first)
-            .iter()
-            .all(|word| NAME_SUFFIXES.contains(&word.as_str()));
-        if is_suffix { name } else { last }
-    });
+    let is_suffix = |word: &String| NAME_SUFFIXES.contains(&word.as_str());
+    let name_part = match name.split_once(',') {
+        Some((last, first)) if !words(first).iter().all(is_suffix) => last,
+        Some(_) | None => name,
+    };
     let mut words = words(name_part);
     words.retain(|word| word.is_ascii());
-    while words.len() > 1
-        && words
-            .last()
-            .is_some_and(|word| NAME_SUFFIXES.contains(&word.as_str()))
-    {
+    while words.len() > 1 && words.last().is_some_and(is_suffix) {
         words.pop();
     }
-    words
-        .pop()
-        .map(|word| short_id(&[word]))
-        .unwrap_or_default()
+    words.pop().map(|it| short_id(&[it])).unwrap_or_default()
 }
 
 #[cfg(test)]

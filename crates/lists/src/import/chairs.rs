@@ -77,17 +77,15 @@ pub fn read_chairs(
     let sums: BTreeSet<u64> = sums.iter().map(|sum| sum.line).collect();
     for (outline_row, precinct) in outline.iter().zip(&precincts) {
         let (row, line) = (outline_row.row, outline_row.row.line());
-        let unit = unit_index
-            .find(precinct)
-            .map_err(|why| reader.find_damage(row).unwrap_or(why));
+        let unit = unit_index.find(precinct);
+        let unit = unit.map_err(|why| reader.find_damage(row).unwrap_or(why));
         if unit.is_err() && outline_row.is_left_out() {
             reading.left_out.push(line);
             continue;
         }
         let people = read_contacts(row, columns, &other_phones, clock);
-        let has_person = [ColumnKind::Chair, ColumnKind::Surname]
-            .iter()
-            .any(|kind| !columns.cell(row, *kind).is_empty());
+        let has_value = |kind| !columns.cell(row, kind).is_empty();
+        let has_person = has_value(ColumnKind::Chair) || has_value(ColumnKind::Surname);
         let has_no_number = people.as_ref().is_ok_and(|(all, _)| all.is_empty());
         let is_unnamed_sum =
             precinct.name.is_empty() && precinct.code.is_empty() && has_no_number && !has_person;
@@ -96,8 +94,7 @@ pub fn read_chairs(
         }
         match unit.and_then(|unit| Ok((unit, people?))) {
             Ok((unit, (contacts, ends))) => {
-                if has_no_number && (has_person || !columns.cell(row, ColumnKind::Phone).is_empty())
-                {
+                if has_no_number && (has_person || has_value(ColumnKind::Phone)) {
                     let text = unit.to_string();
                     reading.without_number.push(NamedLine { line, text });
                 }
@@ -145,12 +142,8 @@ fn read_contacts(
         phone,
     };
     let contacts = numbers.into_iter().map(contact).collect();
-    let row_end = cell_text(ColumnKind::Ends);
-    let ends = if row_end.is_empty() {
-        clock.ends.as_deref()
-    } else {
-        Some(row_end)
-    };
+    let row_end = Some(cell_text(ColumnKind::Ends)).filter(|it| !it.is_empty());
+    let ends = row_end.or(clock.ends.as_deref());
     let ends = ends.map(|ends| clock.read(ends)).transpose()?;
     Ok((contacts, ends))
 }
@@ -174,11 +167,9 @@ impl Clock {
             self.timestamp(day.to_datetime(parse_time(time).ok_or_else(format_error)?))
         } else {
             let time = parse_time(normalized.trim()).ok_or_else(format_error)?;
-            self.resolve_time(time, is_ambiguous(normalized.trim(), time))
-                .ok_or_else(|| {
-                    format!("`{text}` may be morning or evening; write it as 8:00 PM or 20:00")
-                })
-                .map(Some)?
+            let moment = self.resolve_time(time, is_ambiguous(normalized.trim(), time));
+            let what = "may be morning or evening; write it as 8:00 PM or 20:00";
+            Some(moment.ok_or_else(|| format!("`{text}` {what}"))?)
         };
         if let Some(late) = moment.filter(|moment| self.is_live && *moment > self.closes) {
             let (late, closes) = (self.words(late), self.words(self.closes));

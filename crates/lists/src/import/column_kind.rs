@@ -142,15 +142,10 @@ impl ColumnKind {
 
     /// Whether a header is what some states call such a column.
     pub(super) fn is_regional_name(self, header: &[String]) -> bool {
-        let name_lists = [
-            (Self::Name, REGIONAL_PRECINCT_NAMES),
-            (Self::County, REGIONAL_COUNTY_NAMES),
-        ];
-        let kind_lists = name_lists.into_iter().filter(|(kind, _)| *kind == self);
         let letters = header.concat();
-        kind_lists
-            .flat_map(|(_, names)| names.split(", "))
-            .any(|name| name.replace(' ', "") == letters)
+        let is_in = |names: &str| names.split(", ").any(|it| it.replace(' ', "") == letters);
+        self == Self::Name && is_in(REGIONAL_PRECINCT_NAMES)
+            || self == Self::County && is_in(REGIONAL_COUNTY_NAMES)
     }
 
     /// Whether its cells are private. Private cells are not shown where they could be logged.

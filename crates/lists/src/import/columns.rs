@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spreadsheet::{Likeness, Row, Table};
+use spreadsheet::{Likeness, Row, Table, column_letters};
 use text::words;
 
-use super::column_kind::{ColumnKind, header_words};
+use super::column_kind::ColumnKind::{self, Contests, County, Id, Name};
+use super::column_kind::header_words;
 use super::night::Night;
 use super::profile::{Profile, has_word};
 
@@ -27,8 +28,7 @@ const MAX_HEADER_WORDS: usize = 6;
 impl Choice {
     /// Parses `voters=Active Voters`, or `voters=` if no column has it.
     pub fn parse(text: &str) -> Result<Self, String> {
-        Self::among(&[ColumnKind::Contests], text)
-            .or_else(|_| Self::among(ColumnKind::OF_PRECINCTS, text))
+        Self::among(&[Contests], text).or_else(|_| Self::among(ColumnKind::OF_PRECINCTS, text))
     }
 
     /// What its column contains.
@@ -41,11 +41,11 @@ impl Choice {
         let (word, header) = text.split_once('=').unwrap_or((text, ""));
         let kind_names: Vec<String> = kinds.iter().map(ToString::to_string).collect();
         let kind_names = kind_names.join(", ");
+        let is_named = |kind: &ColumnKind| text.contains('=') && kind.to_string() == word.trim();
         let kind = kinds
             .iter()
             .copied()
-            .find(|kind| kind.to_string() == word.trim())
-            .filter(|_| text.contains('='))
+            .find(is_named)
             .ok_or_else(|| format!("write WHAT=HEADER, with one of {kind_names} for WHAT"))?;
         let header = Some(header.trim().to_owned()).filter(|header| !header.is_empty());
         Ok(Self { kind, header })
@@ -54,7 +54,7 @@ impl Choice {
     /// For the joined sheets of a workbook: their names as the counties, unless a column or a choice has the counties.
     /// A town gives way to the sheets.
     pub fn sheets_as_counties(table: &Table, overrides: &[Self]) -> Option<Self> {
-        let kind = ColumnKind::County;
+        let kind = County;
         let header = Some(Columns::label(table, sheet_column(table)?));
         let is_county = |column: &Profile<'_>| {
             column.fit(kind).is_some() && !column.mentions("city town ciudad")
@@ -71,33 +71,24 @@ impl Choice {
         };
         let find_column = |name: &str| {
             let header = table.header();
+            let is_lettered = |index: &usize| is_same_heading(&letter_label(*index), name);
             let exact = header.iter().position(|cell| cell == name.trim());
             exact
                 .or_else(|| header.iter().position(|cell| is_same_heading(cell, name)))
-                .or_else(|| {
-                    (0..header.len()).find(|index| is_same_heading(&letter_label(*index), name))
-                })
+                .or_else(|| (0..header.len()).find(is_lettered))
                 .ok_or_else(|| format!("no column is called `{name}`"))
         };
+        let may_be_several = matches!(self.kind, Name | Id | County | Contests);
         match find_column(chosen_name) {
-            Err(_)
-                if matches!(
-                    self.kind,
-                    ColumnKind::Name | ColumnKind::Id | ColumnKind::County | ColumnKind::Contests
-                ) =>
-            {
-                chosen_name.split('+').map(find_column).collect()
-            }
+            Err(_) if may_be_several => chosen_name.split('+').map(find_column).collect(),
             single => single.map(|index| vec![index]),
         }
     }
 
     fn matches_heading(&self, cell: &str) -> bool {
-        let mut names = self
-            .header
-            .iter()
-            .flat_map(|header| header.split('+').chain([header.as_str()]));
-        names.any(|name| is_same_heading(name, cell))
+        self.header.as_deref().is_some_and(|header| {
+            is_same_heading(header, cell) || header.split('+').any(|it| is_same_heading(it, cell))
+        })
     }
 }
 
@@ -115,31 +106,20 @@ fn is_same_heading(one: &str, other: &str) -> bool {
 
 /// A column as a spreadsheet calls it: `column A`, `column AB`.
 fn letter_label(index: usize) -> String {
-    let digits = std::iter::successors(Some(index), |number| (number / 26).checked_sub(1));
-    let letters: Vec<char> = digits
-        .filter_map(|digit| ('A'..='Z').nth(digit % 26))
-        .collect();
-    format!("column {}", letters.iter().rev().collect::<String>())
+    format!("column {}", column_letters(index))
 }
 
 impl Columns {
     /// How much a cell looks like the name of a column of one of these kinds.
     pub fn likeness(kinds: &[ColumnKind], cell: &str, overrides: &[Choice]) -> Option<Likeness> {
         let header = header_words(cell);
-        let has_likeness = |likeness| {
-            kinds
-                .iter()
-                .any(|kind| kind.likeness(&header) == Some(likeness))
-        };
-        if overrides.iter().any(|choice| choice.matches_heading(cell))
-            || has_likeness(Likeness::Exact)
-        {
+        let has_likeness = |wanted| kinds.iter().any(|it| it.likeness(&header) == Some(wanted));
+        if overrides.iter().any(|it| it.matches_heading(cell)) || has_likeness(Likeness::Exact) {
             return Some(Likeness::Exact);
         }
         // `Precinct 12` is a value, but `Voters 2024` is a name.
-        let is_numbered = header
-            .iter()
-            .any(|word| word.len() < 4 && word.parse::<u16>().is_ok());
+        let is_short_number = |word: &String| word.len() < 4 && word.parse::<u16>().is_ok();
+        let is_numbered = header.iter().any(is_short_number);
         let is_regional = kinds.iter().any(|kind| kind.is_regional_name(&header));
         (is_regional
             || header.len() <= MAX_HEADER_WORDS && !is_numbered && has_likeness(Likeness::Partial))
@@ -152,17 +132,12 @@ impl Columns {
         let is_unique = |name: &&String| {
             !name.is_empty() && !header.iter().take(index).any(|before| before == *name)
         };
-        header
-            .get(index)
-            .filter(is_unique)
-            .cloned()
-            .unwrap_or_else(|| letter_label(index))
+        let name = header.get(index).filter(is_unique).cloned();
+        name.unwrap_or_else(|| letter_label(index))
     }
 
     pub(super) fn from_choices(table: &Table, overrides: &[Choice]) -> Result<Self, String> {
-        let indexes = overrides
-            .iter()
-            .map(|choice| Ok((choice.kind, choice.indexes(table)?)));
+        let indexes = overrides.iter().map(|it| Ok((it.kind, it.indexes(table)?)));
         indexes.collect::<Result<_, _>>().map(Self)
     }
 
@@ -184,17 +159,14 @@ impl Columns {
 
     /// The kind that tells the precincts of a county apart.
     pub fn key(&self) -> ColumnKind {
-        self.place(ColumnKind::Id)
-            .map_or(ColumnKind::Name, |_| ColumnKind::Id)
+        self.place(Id).map_or(Name, |_| Id)
     }
 
     /// A row's county, and its code or else its name, in lower case.
     pub(super) fn row_key(&self, row: Row<'_>) -> Option<[String; 2]> {
-        let mut keys = [ColumnKind::Id, ColumnKind::Name]
-            .into_iter()
-            .map(|kind| self.text(row, kind));
+        let mut keys = [Id, Name].into_iter().map(|kind| self.text(row, kind));
         let key = keys.find(|text| !text.is_empty())?;
-        Some([self.text(row, ColumnKind::County), key].map(|text| text.to_lowercase()))
+        Some([self.text(row, County), key].map(|text| text.to_lowercase()))
     }
 
     /// Whether it was decided that no column has this kind.
@@ -206,9 +178,7 @@ impl Columns {
     pub fn repeats(&self, table: &Table) -> usize {
         let mut keys_seen = BTreeSet::new();
         let keys = table.rows().filter_map(|row| self.row_key(row));
-        keys.map(|key| keys_seen.insert(key))
-            .filter(|is_new| !is_new)
-            .count()
+        keys.filter(|key| !keys_seen.insert(key.clone())).count()
     }
 
     /// Whether so many rows repeat that the columns must be wrong, not the rows: several, and more than one in twenty.
@@ -219,7 +189,7 @@ impl Columns {
     /// Says which column this kind of night needs, if the list lacks it.
     pub fn missing(&self, night: Night) -> Option<&'static str> {
         let lacks_column = |kind| self.place(kind).is_none();
-        if lacks_column(ColumnKind::Name) && lacks_column(ColumnKind::Id) {
+        if lacks_column(Name) && lacks_column(Id) {
             Some("no column looks like the names of the precincts")
         } else if night.awards() && lacks_column(ColumnKind::Delegates) {
             Some("no column says how many delegates a precinct elects")
@@ -249,11 +219,8 @@ impl Columns {
 
     /// A row's value on one line. Several columns give `2-1` or `Milltown 2 1`.
     pub fn text(&self, row: Row<'_>, kind: ColumnKind) -> String {
-        join_cells(
-            self.places(kind)
-                .iter()
-                .map(|index| row.unwrapped(row.cell(*index))),
-        )
+        let indexes = self.places(kind).iter();
+        join_cells(indexes.map(|index| row.unwrapped(row.cell(*index))))
     }
 
     /// The indexes of further columns that look like this kind and have no other use.
@@ -273,11 +240,8 @@ impl Columns {
 /// Joins the parts of a value that is in several columns.
 pub(super) fn join_cells(parts: impl Iterator<Item = String>) -> String {
     let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
-    parts.join(if parts.iter().any(|part| has_word(part)) {
-        " "
-    } else {
-        "-"
-    })
+    let has_words = parts.iter().any(|part| has_word(part));
+    parts.join(if has_words { " " } else { "-" })
 }
 
 #[cfg(test)]
@@ -329,7 +293,7 @@ A,B | vote |
         let choices = ["voters=active", "county="].map(|text| Choice::parse(text).unwrap());
         let columns = Columns::guess(&table, Night::Vote, &choices).unwrap();
         assert_eq!(columns.place(ColumnKind::Voters), Some(2));
-        assert_eq!(columns.place(ColumnKind::County), None);
+        assert_eq!(columns.place(County), None);
         let wrong = |text| {
             let choice = Choice::parse(text)?;
             Columns::guess(&table, Night::Vote, &[choice]).map(|_| ())

@@ -74,9 +74,7 @@ impl Contest {
             })
         });
         let sheets = rules.sheets().map(|(id, sheet)| {
-            let ids = sheet
-                .parts()
-                .filter_map(|contest| Some(contest.contest()?.id));
+            let ids = sheet.parts().filter_map(|part| Some(part.contest()?.id));
             (id.clone(), ids.collect())
         });
         (contests.collect(), sheets.collect())

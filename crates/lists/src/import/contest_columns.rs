@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use spreadsheet::{Likeness, Row, Table};
-use text::words;
+use text::{has_any, is_among, words};
 
 use super::candidate_columns::CandidateColumns;
 use super::column_kind::header_words;
@@ -76,10 +76,8 @@ impl ContestColumns {
         let (index, _) = headings.find(|(index, heading)| {
             let cells = table.rows().map(|row| key(row.cell(*index)));
             let contests: BTreeSet<_> = cells.filter(|cell| !cell.is_empty()).collect();
-            (heading_rank(OFFICE_HEADINGS, heading)
-                .or_else(|| heading_rank(NAME_HEADINGS, heading))
-                .is_some()
-                || may_be_contest(heading))
+            let is_in = |names| heading_rank(names, heading).is_some();
+            (is_in(OFFICE_HEADINGS) || is_in(NAME_HEADINGS) || may_be_contest(heading))
                 && contests.len() > 1
         })?;
         Some(Columns::label(table, index))
@@ -111,20 +109,13 @@ impl ContestColumns {
             .take_if(|_| column(CANDIDATE_HEADINGS).is_none() && column(OFFICE_HEADINGS).is_some());
         let fallback = table.header().iter().position(|it| may_be_contest(it));
         // A column `id` that differs in every row numbers the candidates.
-        let has_repeats = |it: &usize| {
-            table
-                .rows()
-                .map(|row| row.cell(*it))
-                .collect::<BTreeSet<_>>()
-                .len()
-                < table.rows().count()
+        let has_repeats = |index: usize| {
+            let values: BTreeSet<_> = table.rows().map(|row| row.cell(index)).collect();
+            values.len() < table.rows().count()
         };
-        let code = column(CODE_HEADINGS).filter(|it| {
-            has_repeats(it)
-                || !column(OFFICE_HEADINGS)
-                    .or_else(|| column(NAME_HEADINGS))
-                    .is_some_and(|it| has_repeats(&it))
-        });
+        let office = column(OFFICE_HEADINGS).or_else(|| column(NAME_HEADINGS));
+        let code =
+            column(CODE_HEADINGS).filter(|it| has_repeats(*it) || !office.is_some_and(has_repeats));
         let (code, name) = match (code, column(OFFICE_HEADINGS), column(NAME_HEADINGS)) {
             (code, contest, Some(name)) => (code.or(contest), Some(name)),
             (Some(code), contest, None) => (Some(code), contest.or(vague).or(fallback)),
@@ -133,16 +124,14 @@ impl ContestColumns {
         };
         let name = name.or_else(|| column(DISTRICT_HEADINGS).filter(|_| code.is_none()));
         code.or(name).ok_or("no column looks like the contests")?;
+        let candidate = candidate.ok_or("no column looks like the candidates")?;
         let mut columns = Self {
             code,
             name,
             district: column(DISTRICT_HEADINGS).filter(|it| Some(*it) != name),
             county: column(COUNTY_HEADINGS),
             blank: column(BLANK_HEADINGS),
-            ..Self::of_one_contest(
-                table,
-                candidate.ok_or("no column looks like the candidates")?,
-            )
+            ..Self::of_one_contest(table, candidate)
         };
         if !locates_contests(&columns.raw_rows(table)) {
             columns.county = None;
@@ -169,34 +158,22 @@ impl ContestColumns {
 
     /// What a table with one contest says about how it is won, and the warnings about that.
     pub fn terms(&self, table: &Table) -> Result<(Winning, DelegateSettings, Vec<String>), String> {
-        let (rows, mut winning, mut delegates) = (
-            self.raw_rows(table),
-            Winning::default(),
-            DelegateSettings::default(),
-        );
+        let rows = self.raw_rows(table);
+        let (mut winning, mut delegates) = (Winning::default(), DelegateSettings::default());
         for row in &rows {
-            winning = winning.and(Winning::from_cells(
-                row.winning.each_ref().map(String::as_str),
-            )?)?;
+            winning = winning.and(row.parse_winning()?)?;
             winning = winning.and(Winning::of_name(&row.name))?;
-            delegates = delegates.and(DelegateSettings::from_cells(
-                row.delegates.each_ref().map(String::as_str),
-            )?)?;
+            delegates = delegates.and(row.parse_delegates()?)?;
         }
         if self.has_vague_threshold {
             delegates.move_threshold(&mut winning.needs);
         }
-        let office = rows
-            .iter()
-            .map(|row| row.name.as_str())
-            .find(|it| !it.is_empty());
+        let mut names = rows.iter().map(|row| row.name.as_str());
+        let office = names.find(|it| !it.is_empty());
         let mut doubts = Vec::from_iter(office.and_then(other_method));
         doubts.extend(seats_warning(office.map(|it| (it, winning)).into_iter()));
-        doubts.extend(
-            self.unused_column_warnings(table, &rows, |_| {
-                (office.unwrap_or("the contest"), winning)
-            }),
-        );
+        let contest = office.unwrap_or("the contest");
+        doubts.extend(self.unused_column_warnings(table, &rows, |_| (contest, winning)));
         Ok((winning, delegates, doubts))
     }
 
@@ -204,19 +181,14 @@ impl ContestColumns {
     pub fn doubts(&self, table: &Table, contests: &[Contest]) -> Vec<String> {
         let rows = self.rows(table);
         let races = contests.iter().filter(|it| !it.is_question());
-        let mut doubts: Vec<String> = races
-            .clone()
-            .filter_map(|it| other_method(&it.name))
-            .collect();
-        doubts.extend(seats_warning(
-            races.map(|it| (it.name.as_str(), it.winning)),
-        ));
+        let races = races.map(|it| (it.name.as_str(), it.winning));
+        let methods = races.clone().filter_map(|(name, _)| other_method(name));
+        let mut doubts: Vec<String> = methods.collect();
+        doubts.extend(seats_warning(races));
         doubts.extend(self.unused_column_warnings(table, &rows, |row| {
-            let contest = contests.iter().find(|it| it.name == row.display_name());
-            (
-                row.display_name(),
-                contest.map(|it| it.winning).unwrap_or_default(),
-            )
+            let name = row.display_name();
+            let contest = contests.iter().find(|it| it.name == name);
+            (name, contest.map(|it| it.winning).unwrap_or_default())
         }));
         let later_contests = contests.iter().skip_while(|it| !it.is_local());
         doubts.extend(later_contests.filter(|it| !it.is_local()).map(|Contest { name, .. }| {
@@ -239,13 +211,10 @@ impl ContestColumns {
                 candidate: &row.candidate,
             }
         });
-        let (rows, indexes) = (
-            rows.collect::<Vec<_>>(),
-            self.unused_indexes(table).into_iter(),
-        );
-        indexes
-            .flat_map(|index| column_warnings(table, index, &rows))
-            .collect()
+        let rows: Vec<_> = rows.collect();
+        let indexes = self.unused_indexes(table).into_iter();
+        let warnings = indexes.flat_map(|index| column_warnings(table, index, &rows));
+        warnings.collect()
     }
 
     /// The names of the columns that have values and are not read.
@@ -256,12 +225,9 @@ impl ContestColumns {
 
     fn unused_indexes(&self, table: &Table) -> Vec<usize> {
         let single_columns = [self.code, self.name, self.district, self.county, self.blank];
-        let used = single_columns
-            .into_iter()
-            .chain(self.winning)
-            .chain(self.delegates)
-            .flatten();
-        let used: Vec<usize> = used.chain(self.candidate.0.iter().copied()).collect();
+        let optional = [&single_columns[..], &self.winning, &self.delegates].concat();
+        let mut used: Vec<usize> = optional.into_iter().flatten().collect();
+        used.extend(&self.candidate.0);
         (0..table.header().len())
             .filter(|index| !used.contains(index))
             .filter(|index| table.rows().any(|row| !row.cell(*index).is_empty()))
@@ -276,8 +242,7 @@ impl ContestColumns {
     }
 
     fn raw_rows(&self, table: &Table) -> Vec<ContestRow> {
-        let (mut row_above, mut county) =
-            ([String::new(), String::new(), String::new()], String::new());
+        let (mut row_above, mut county) = (<[String; 3]>::default(), String::new());
         let read = |row: Row<'_>| {
             let cell = |index: Option<usize>| {
                 index.map_or_else(String::new, |index| row.unwrapped(row.cell(index)))
@@ -341,11 +306,8 @@ fn fill_from_above(cells: [String; 3], row_above: &[String; 3]) -> [String; 3] {
 /// `Office Sought` or `RaceTitle`, but not `Office Phone`.
 fn may_be_contest(heading: &str) -> bool {
     let words = header_words(heading);
-    let is_known_word = |word: &String| {
-        let known = "office contest race position sought seeking running for title name desc description long full ballot";
-        known.split(' ').any(|it| it == word)
-    };
-    text::has_any(&words, "office contest race") && words.iter().all(is_known_word)
+    let known = "office contest race position sought seeking running for title name desc description long full ballot";
+    has_any(&words, "office contest race") && words.iter().all(|word| is_among(word, known))
 }
 
 fn find_column(table: &Table, names: &str) -> Option<usize> {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use text::words;
+use text::{has_any, is_among, words};
 
 use super::candidates::is_person_name;
 use super::contest_ids::key;
@@ -14,9 +14,7 @@ type CandidatesByCounty = BTreeMap<Vec<String>, BTreeSet<Vec<String>>>;
 /// A county's name without the word for a county.
 pub(super) fn county_key(name: &str) -> Vec<String> {
     let mut words = key(name);
-    words.retain(|word| {
-        !["county", "condado", "parish", "all", "statewide"].contains(&word.as_str())
-    });
+    words.retain(|word| !is_among(word, "county condado parish all statewide"));
     words
 }
 
@@ -27,11 +25,7 @@ pub(super) fn locates_contests(rows: &[ContestRow]) -> bool {
     let is_local = |(name, counties): (&Vec<String>, &CandidatesByCounty)| {
         let has_own_candidates =
             counties.len() > 1 && counties.values().all(|people| people.len() > 1);
-        !has_county(counties)
-            || has_own_candidates
-            || name
-                .iter()
-                .any(|word| word == "county" || word == "condado")
+        !has_county(counties) || has_own_candidates || has_any(name, "county condado")
     };
     contests.values().any(has_county) && contests.iter().any(is_local)
 }

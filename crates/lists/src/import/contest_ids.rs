@@ -45,10 +45,8 @@ fn generate_id((code, name): (&str, &str), used_ids: &[ContestId]) -> Option<Con
         let start: String = stem.chars().take(MAX_ID_BYTES - 4).collect();
         format!("{}-{number}", start.trim_end_matches('-'))
     });
-    let options = std::iter::once(stem.to_owned()).chain(numbered_ids);
-    options
-        .filter_map(|id| ContestId::parse(&id))
-        .find(|id| !used_ids.contains(id))
+    let mut options = std::iter::once(stem.to_owned()).chain(numbered_ids);
+    options.find_map(|id| ContestId::parse(&id).filter(|id| !used_ids.contains(id)))
 }
 
 /// `state-house-12` for `State House, district 12`. Numbers stay, because they tell contests apart.
@@ -56,9 +54,8 @@ fn id_stem(text: &str) -> String {
     let mut id_words = key(text);
     id_words.retain(|word| word.is_ascii() && !FILLER_WORDS.contains(&word.as_str()));
     // An id begins with a letter: `District 4 Delegate` gives `delegate-4`.
-    let first_word = id_words
-        .iter()
-        .position(|word| word.starts_with(char::is_alphabetic));
+    let begins_with_letter = |word: &String| word.starts_with(char::is_alphabetic);
+    let first_word = id_words.iter().position(begins_with_letter);
     id_words.rotate_left(first_word.unwrap_or_default());
     let is_number = |word: &&String| word.contains(|character: char| character.is_ascii_digit());
     let full_id = id_words.join("-");
@@ -72,7 +69,6 @@ fn id_stem(text: &str) -> String {
         stems.chain(numbers).collect::<Vec<_>>().join("-")
     };
     let mut short_ids = (1..=MAX_ID_BYTES).rev().map(abbreviate);
-    short_ids
-        .find(|id| id.len() <= MAX_ID_BYTES)
-        .unwrap_or_default()
+    let short_id = short_ids.find(|id| id.len() <= MAX_ID_BYTES);
+    short_id.unwrap_or_default()
 }

@@ -28,20 +28,14 @@ impl ContestMarks {
     /// contests, that one stays.
     pub fn find(table: &Table, columns: &mut Columns, contests: &[Contest]) -> Self {
         let kinds = [ColumnKind::Name, ColumnKind::Id, ColumnKind::County];
-        let names_precincts = |index| {
-            kinds
-                .iter()
-                .any(|kind| columns.places(*kind).contains(&index))
-        };
+        let names_precincts = |index| kinds.iter().any(|it| columns.places(*it).contains(&index));
         let headings = table.header().iter().enumerate();
         let found_columns = headings.filter_map(|(index, heading)| {
             let cells: Vec<&str> = table.rows().map(|row| row.cell(index)).collect();
             let district_column =
                 || district_column(heading, &cells, contests).filter(|_| !names_precincts(index));
-            Some((
-                index,
-                mark_column_for_contest(heading, &cells, contests).or_else(district_column)?,
-            ))
+            let contest_column = mark_column_for_contest(heading, &cells, contests);
+            Some((index, contest_column.or_else(district_column)?))
         });
         let (indexes, mark_columns): (Vec<usize>, Vec<MarkColumn>) = found_columns.unzip();
         let mut chosen_columns = columns.places(ColumnKind::Contests).iter();
@@ -89,45 +83,34 @@ fn mark_column_for_contest(
     contests: &[Contest],
 ) -> Option<MarkColumn> {
     let contest = contests.iter().find(|it| is_contest_heading(it, heading))?;
-    let marks: Vec<bool> = cells
-        .iter()
-        .map(|cell| parse_yes_no(cell).or_else(|| says_partly(cell).then_some(true)))
-        .collect::<Option<_>>()?;
-    marks
-        .contains(&true)
-        .then_some(MarkColumn::Contest(contest.id))
+    let mark = |cell: &&str| parse_yes_no(cell).or_else(|| says_partly(cell).then_some(true));
+    let marks: Vec<bool> = cells.iter().map(mark).collect::<Option<_>>()?;
+    let has_mark = marks.contains(&true);
+    has_mark.then_some(MarkColumn::Contest(contest.id))
 }
 
 /// The heading must fit one office, or offices of single counties, and the cells must have a district of it.
 fn district_column(heading: &str, cells: &[&str], contests: &[Contest]) -> Option<MarkColumn> {
-    let districts = contests
-        .iter()
-        .filter_map(|it| Some((it, District::from_name(&it.name)?)));
-    let matches: Vec<_> = districts
-        .filter(|(_, district)| district.fits_heading(heading))
-        .collect();
-    let offices: BTreeSet<_> = matches
-        .iter()
-        .filter(|(it, _)| !it.is_local())
-        .map(|(_, it)| &it.office)
-        .collect();
-    let is_used = |cell: &&str| {
-        matches
-            .iter()
-            .any(|(_, it)| numbers_in(cell).contains(&it.number))
-    };
+    let district = |contest: &Contest| District::from_name(&contest.name);
+    let districts = contests.iter().filter_map(|it| Some((it, district(it)?)));
+    let mut matches: Vec<_> = districts.collect();
+    matches.retain(|(_, district)| district.fits_heading(heading));
+    let statewide = matches.iter().filter(|(contest, _)| !contest.is_local());
+    let offices: BTreeSet<_> = statewide.map(|(_, it)| &it.office).collect();
     let numbers = matches
         .iter()
         .map(|(contest, it)| (contest.id, it.number.clone()));
+    let is_used = |cell: &&str| {
+        let in_cell = numbers_in(cell);
+        matches.iter().any(|(_, it)| in_cell.contains(&it.number))
+    };
     let is_one_office = offices.len() <= 1 || District::is_legislative(heading);
     (is_one_office && cells.iter().any(is_used)).then(|| MarkColumn::Districts(numbers.collect()))
 }
 
 fn is_contest_heading(contest: &Contest, heading: &str) -> bool {
-    let (heading, names) = (
-        key(heading),
-        [contest.id.as_str(), &contest.code, &contest.name],
-    );
+    let heading = key(heading);
+    let names = [contest.id.as_str(), &contest.code, &contest.name];
     !heading.is_empty() && names.into_iter().any(|name| key(name) == heading)
 }
 

@@ -1,5 +1,8 @@
 //! One row of a table of contests.
 
+use super::delegates::DelegateSettings;
+use super::winning::Winning;
+
 /// One row, with the contest of the row above if it names none.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ContestRow {
@@ -20,6 +23,14 @@ pub(super) struct ContestRow {
 }
 
 impl ContestRow {
+    pub(super) fn parse_winning(&self) -> Result<Winning, String> {
+        Winning::from_cells(self.winning.each_ref().map(String::as_str))
+    }
+
+    pub(super) fn parse_delegates(&self) -> Result<DelegateSettings, String> {
+        DelegateSettings::from_cells(self.delegates.each_ref().map(String::as_str))
+    }
+
     /// The name, or the code in a table without names.
     pub(super) fn display_name(&self) -> &str {
         if self.name.is_empty() {

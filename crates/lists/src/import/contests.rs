@@ -23,9 +23,11 @@ use super::contest_marks::parse_yes_no;
 use super::contest_row::ContestRow;
 use super::damage::damage;
 use super::delegates::DelegateSettings;
+use super::list::unusable_name;
 use super::winning::Winning;
 
 /// A contest that has no id yet.
+#[derive(Default)]
 struct DraftContest {
     line: u64,
     code: String,
@@ -54,11 +56,9 @@ pub fn contests(
         for it in drafts.iter_mut().filter(|_| columns.has_vague_threshold) {
             it.delegates.move_threshold(&mut it.winning.needs);
         }
-        problems.extend(
-            drafts
-                .iter_mut()
-                .filter_map(|it| add_terms_from_name(it).err()),
-        );
+        for it in &mut drafts {
+            problems.extend(add_terms_from_name(it).err());
+        }
         problems.extend(check_contests(&drafts));
     }
     if !problems.is_empty() {
@@ -98,18 +98,8 @@ fn check_cells(
     }
     let cells = [&row.code, &row.name, &row.candidate];
     for cell in cells.into_iter().filter(|cell| !cell.is_empty()) {
-        if let Some((first, _)) = cell.split_once('\n') {
-            return Err(format!(
-                "`{first}` goes on after a line break; remove the break, or close the quotation mark"
-            ));
-        }
-        if let Some(fault) = damage(cell).or_else(|| name_fault(cell)) {
+        if let Some(fault) = unusable_name(cell, |cell| damage(cell).or_else(|| name_fault(cell))) {
             return Err(fault);
-        }
-        if caucus::parse_name(cell).is_none() {
-            return Err(format!(
-                "`{cell}` is too long or has an invisible character; write at most 120 letters"
-            ));
         }
     }
     Ok(())
@@ -123,21 +113,17 @@ fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), Strin
             line: row.line,
             code: row.code.clone(),
             name: row.display_name().to_owned(),
-            candidates: Vec::new(),
-            winning: Winning::default(),
-            delegates: DelegateSettings::default(),
-            has_blank: None,
-            counties: BTreeSet::new(),
+            ..DraftContest::default()
         });
     }
     if let Some(contest) = drafts.get_mut(index) {
         let candidates = candidates.into_iter().map(|name| (row.line, name));
         contest.candidates.extend(candidates);
         contest.counties.insert(county_key(&row.county));
-        let stated = Winning::from_cells(row.winning.each_ref().map(String::as_str))?;
+        let stated = row.parse_winning()?;
         let in_contest = |what| format!("in `{}`, {what}", contest.name);
         contest.winning = contest.winning.and(stated).map_err(in_contest)?;
-        let stated = DelegateSettings::from_cells(row.delegates.each_ref().map(String::as_str))?;
+        let stated = row.parse_delegates()?;
         contest.delegates = contest.delegates.clone().and(stated).map_err(in_contest)?;
         if !row.blank.is_empty() {
             let stated = parse_yes_no(&row.blank).filter(|it| contest.has_blank != Some(!it));
@@ -151,11 +137,7 @@ fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), Strin
 /// Adds what the contest's name says about how it is won.
 fn add_terms_from_name(contest: &mut DraftContest) -> Result<(), Problem> {
     let problem = |what: &str| Problem::new(contest.line, format!("in `{}`, {what}", contest.name));
-    let names: Vec<String> = contest
-        .candidates
-        .iter()
-        .map(|(_, name)| name.clone())
-        .collect();
+    let names: Vec<String> = contest.candidates.iter().map(|it| it.1.clone()).collect();
     let (mut from_name, stated) = (Winning::of_name(&contest.name), contest.winning);
     if is_question(&names) {
         // The text of a question may speak of seats.
@@ -222,10 +204,8 @@ fn candidates_in(cell: &str) -> Result<Vec<String>, String> {
 
 fn check_candidates(contest: &DraftContest) -> Option<Problem> {
     let (name, all) = (&contest.name, &contest.candidates);
-    let real_names = all
-        .iter()
-        .filter(|(_, name)| !is_write_ins(name) && !is_no_candidate(name));
-    let real_names: Vec<String> = real_names.map(|(_, name)| name.clone()).collect();
+    let mut real_names: Vec<String> = all.iter().map(|(_, name)| name.clone()).collect();
+    real_names.retain(|name| !is_write_ins(name) && !is_no_candidate(name));
     if real_names.is_empty() || all.len() > MAX_GROUPS {
         let what = if real_names.is_empty() && all.iter().any(|(_, name)| is_write_ins(name)) {
             "has only write-ins, which are not counted by name; add a row for each person who is expected, or leave \

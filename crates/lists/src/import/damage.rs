@@ -9,49 +9,36 @@ const RETYPE_ADVICE: &str = "set the column's format to Text, and type the codes
 
 /// What has happened to a name or code, and the remedy. `None` if it looks sound.
 pub(super) fn damage(cell: &str) -> Option<String> {
-    if is_date(cell) {
-        Some(format!(
-            "`{cell}` is a date that a spreadsheet made of a code such as 3-2; {RETYPE_ADVICE}"
-        ))
+    let what = if is_date(cell) {
+        "a date that a spreadsheet made of a code such as 3-2"
     } else if is_time(cell) {
-        Some(format!(
-            "`{cell}` is a time that a spreadsheet made of a code such as 3:2; {RETYPE_ADVICE}"
-        ))
+        "a time that a spreadsheet made of a code such as 3:2"
     } else if is_power_of_ten(cell) {
-        Some(format!(
-            "`{cell}` is a code that a spreadsheet has rounded to a power of ten; {RETYPE_ADVICE}"
-        ))
-    } else if is_error_value(cell) {
-        Some(format!(
-            "`{cell}` is a spreadsheet's error value; correct the formula, or type the value"
-        ))
+        "a code that a spreadsheet has rounded to a power of ten"
     } else {
-        None
-    }
+        let what = "a spreadsheet's error value; correct the formula, or type the value";
+        return is_error_value(cell).then(|| format!("`{cell}` is {what}"));
+    };
+    Some(format!("`{cell}` is {what}; {RETYPE_ADVICE}"))
 }
 
 /// `3-2`, `1-2-14`, `1/2/3` and `MAR-01` are real codes of precincts.
 fn is_date(cell: &str) -> bool {
-    let is_in_range = |text: &str, min, max| {
-        text.parse::<u16>()
-            .is_ok_and(|it| (min..=max).contains(&it))
-    };
+    let is_in_range =
+        |text: &str, min: u16, max| text.parse().is_ok_and(|it: u16| (min..=max).contains(&it));
     let is_day = |text: &str| text.len() <= 2 && is_in_range(text, 1, 31);
     let is_year = |text: &str| is_in_range(text, 1900, 2099);
     let is_month = |text: &str| {
         MONTHS
             .iter()
-            .any(|month| *month == text || month.to_lowercase() == text)
+            .any(|it| *it == text || it.to_lowercase() == text)
     };
-    let without_time = cell
-        .split_once([' ', 'T'])
-        .filter(|(_, time)| time.contains(':'));
-    let date = without_time.map_or(cell, |(date, _)| date);
-    match *date
-        .split(['-', '/', '.'])
-        .map(str::trim)
-        .collect::<Vec<_>>()
-    {
+    let date = match cell.split_once([' ', 'T']) {
+        Some((date, time)) if time.contains(':') => date,
+        Some(_) | None => cell,
+    };
+    let parts: Vec<&str> = date.split(['-', '/', '.']).map(str::trim).collect();
+    match *parts {
         [day, month] | [day, month, _] if is_month(month) => is_day(day),
         [month, year] => MONTHS.contains(&month) && year.len() == 2 && is_in_range(year, 0, 99),
         [year, month, day] if is_year(year) => is_day(month) && is_day(day),
@@ -84,12 +71,8 @@ fn is_time(cell: &str) -> bool {
 
 /// `1E2` may be ward 1, east 2.
 fn is_power_of_ten(cell: &str) -> bool {
-    let is_number = |text: &str| {
-        !text.is_empty()
-            && text
-                .chars()
-                .all(|it| it.is_ascii_digit() || ".,".contains(it))
-    };
+    let is_numeric = |it: char| it.is_ascii_digit() || ".,".contains(it);
+    let is_number = |text: &str| !text.is_empty() && text.chars().all(is_numeric);
     cell.split_once(['E', 'e'])
         .is_some_and(|(number, exponent)| {
             let has_decimals = number.contains(['.', ',']);

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use text::{has_any, is_among};
+
 use super::contest_ids::key;
 
-const DISTRICT_NOUNS: [&str; 8] = [
-    "district", "dist", "distrito", "ward", "hd", "sd", "cd", "ld",
-];
+const DISTRICT_NOUNS: &str = "district dist distrito ward hd sd cd ld";
 
 /// Offices whose number is a district even without such a noun: `State House 12`.
 const CHAMBERS: [&str; 5] = ["house", "senate", "assembly", "congress", "legislature"];
@@ -23,35 +23,21 @@ impl District {
     /// Reads `State House, district 12`, `Council Ward 3` or `4th District Delegate`. `Question 2` is no district.
     pub(super) fn from_name(name: &str) -> Option<Self> {
         let mut words = key(name.split(['(', '[']).next()?);
-        let is_number = |index: &usize| {
-            words
-                .get(*index)
-                .is_some_and(|word| numeral(word).is_some())
-        };
-        let index = match words
-            .iter()
-            .rposition(|word| DISTRICT_NOUNS.contains(&word.as_str()))
-        {
-            Some(noun) => [noun.checked_add(1), noun.checked_sub(1)]
-                .into_iter()
-                .flatten()
-                .find(is_number)?,
+        let is_number = |index: &usize| words.get(*index).and_then(|it| numeral(it)).is_some();
+        let index = match words.iter().rposition(|it| is_among(it, DISTRICT_NOUNS)) {
+            Some(noun) => {
+                let neighbours = [noun.checked_add(1), noun.checked_sub(1)];
+                neighbours.into_iter().flatten().find(is_number)?
+            }
             None if CHAMBERS.iter().any(|it| office_words(&words).contains(*it)) => {
-                let is_seat = words
-                    .iter()
-                    .any(|it| ["seat", "position", "place"].contains(&it.as_str()));
-                words
-                    .len()
-                    .checked_sub(1)
-                    .filter(|index| is_number(index) && !is_seat)?
+                let last = words.len().checked_sub(1).filter(is_number);
+                last.filter(|_| !has_any(&words, "seat position place"))?
             }
             None => return None,
         };
         let number = numeral(&words.remove(index))?;
-        Some(Self {
-            office: office_words(&words),
-            number,
-        })
+        let office = office_words(&words);
+        Some(Self { office, number })
     }
 
     /// Whether a column with this heading may have the districts of this office.
@@ -59,14 +45,10 @@ impl District {
         let words = key(heading);
         let heading_office = office_words(&words);
         if heading_office.is_empty() {
-            return words
-                .iter()
-                .any(|word| DISTRICT_NOUNS.contains(&word.as_str()))
-                && !self.office.contains("ward");
+            return has_any(&words, DISTRICT_NOUNS) && !self.office.contains("ward");
         }
-        let is_chamber = ["house", "senate", "assembly"]
-            .iter()
-            .any(|it| self.office.contains(*it));
+        let chambers = ["house", "senate", "assembly"];
+        let is_chamber = chambers.iter().any(|it| self.office.contains(*it));
         heading_office.is_subset(&self.office) || is_chamber && Self::is_legislative(heading)
     }
 
@@ -89,12 +71,8 @@ fn numeral(word: &str) -> Option<String> {
     };
     let digits = word.get(start..)?.trim_start_matches('0');
     let mut suffixes = ["st", "nd", "rd", "th"].into_iter();
-    Some(
-        suffixes
-            .find_map(|it| digits.strip_suffix(it))
-            .unwrap_or(digits)
-            .to_owned(),
-    )
+    let without_suffix = suffixes.find_map(|it| digits.strip_suffix(it));
+    Some(without_suffix.unwrap_or(digits).to_owned())
 }
 
 /// The words of an office in one spelling. Congress has one word, so that it never passes for a state's house.

@@ -38,28 +38,22 @@ pub fn seats_warning<'n>(contests: impl Iterator<Item = (&'n str, Winning)>) -> 
 fn has_unused_number(name: &str, winning: Winning) -> bool {
     let mut spaced_name = String::new();
     for character in name.chars() {
-        spaced_name.extend(
-            (character.is_alphabetic() && spaced_name.ends_with(|it: char| it.is_ascii_digit()))
-                .then_some(' '),
-        );
+        if character.is_alphabetic() && spaced_name.ends_with(|it: char| it.is_ascii_digit()) {
+            spaced_name.push(' ');
+        }
         spaced_name.push(character);
     }
     let name_words = words(&spaced_name);
     let is_used = |count: u8| count == 1 || [winning.seats, winning.marks].contains(&Some(count));
     let is_near_seat_word = |index: usize| {
         // `District 3` has its own noun, and so has `Seat 3` if a column gives the seats.
-        let prior_word = index
-            .checked_sub(1)
-            .and_then(|index| name_words.get(index..=index))
-            .unwrap_or_default();
+        let prior_word = name_words.get(index.saturating_sub(1)..index);
+        let prior_word = prior_word.unwrap_or_default();
         let is_label = has_any(prior_word, "district dist ward precinct zone area division")
             || winning.seats.is_some() && has_any(prior_word, "seat position");
-        !is_label
-            && name_words
-                .iter()
-                .take(index + 4)
-                .skip(index.saturating_sub(6))
-                .any(|it| is_seat_word(it))
+        let up_to_near = name_words.iter().take(index + 4);
+        let mut near_words = up_to_near.skip(index.saturating_sub(6));
+        !is_label && near_words.any(|it| is_seat_word(it))
     };
     let mut remarks = name.split(['(', ')', '[', ']']).skip(1).step_by(2);
     name_words.iter().enumerate().any(|(index, word)| {
@@ -83,35 +77,20 @@ const MAX_VALUE_WORDS: usize = 8;
 
 /// Warnings about a column that is not used. `rows` are all rows of the table.
 pub(super) fn column_warnings(table: &Table, index: usize, rows: &[ParsedRow<'_>]) -> Vec<String> {
-    let cells = table.rows().map(|row| row.cell(index)).zip(rows);
-    let cells: Vec<_> = cells
-        .filter(|(cell, _)| (1..=MAX_VALUE_WORDS).contains(&words(cell).len()))
-        .collect();
-    let heading = table
-        .header()
-        .get(index)
-        .map(|it| header_words(it))
-        .unwrap_or_default();
+    let mut cells: Vec<_> = table.rows().map(|row| row.cell(index)).zip(rows).collect();
+    cells.retain(|(cell, _)| (1..=MAX_VALUE_WORDS).contains(&words(cell).len()));
+    let heading = header_words(table.header().get(index).map_or("", String::as_str));
     let column = Columns::label(table, index);
     let mut warnings = Vec::from_iter(cells.iter().find_map(|(cell, _)| other_method(cell)));
     if may_have_seats(&heading, &cells) {
         warnings.push(format!("the column `{column}` may have the seats, but is not used; if it has them, call it `seats`"));
     }
-    let is_withdrawal = |word: &String| {
-        ["withdr", "disqual", "drop"]
-            .iter()
-            .any(|it| word.starts_with(it))
-    };
-    let has_statuses = has_any(&heading, "status")
-        && cells
-            .windows(2)
-            .any(|it| matches!(it, [one, other] if one.0 != other.0));
-    if has_statuses
-        || heading.iter().any(is_withdrawal)
-        || cells
-            .iter()
-            .any(|(cell, _)| words(cell).first().is_some_and(is_withdrawal))
-    {
+    let stems = ["withdr", "disqual", "drop"];
+    let is_withdrawal = |word: &String| stems.iter().any(|it| word.starts_with(it));
+    let values = || cells.iter().map(|(cell, _)| *cell);
+    let has_statuses = has_any(&heading, "status") && values().min() != values().max();
+    let has_withdrawals = values().any(|cell| words(cell).first().is_some_and(is_withdrawal));
+    if has_statuses || heading.iter().any(is_withdrawal) || has_withdrawals {
         warnings.push(format!(
             "the column `{column}` may say that people have left the race, but every row is a candidate; delete the rows \
              of those who are not on the ballot"
@@ -131,10 +110,8 @@ fn may_have_seats(heading: &[String], cells: &[(&str, &ParsedRow<'_>)]) -> bool 
     let mut values: BTreeMap<&str, BTreeSet<Option<u8>>> = BTreeMap::new();
     let mut differs = false;
     for (cell, row) in cells {
-        let (count, seats) = (
-            small_number(cell.trim_end_matches(".0")),
-            row.winning.seats.or(row.winning.marks),
-        );
+        let count = small_number(cell.trim_end_matches(".0"));
+        let seats = row.winning.seats.or(row.winning.marks);
         if count.is_none()
             && has_unused_number(&format!("{} {cell}", heading.join(" ")), row.winning)
         {
@@ -144,10 +121,8 @@ fn may_have_seats(heading: &[String], cells: &[(&str, &ParsedRow<'_>)]) -> bool 
         differs |= (seats.is_none() || heading.iter().any(|it| is_seat_word(it)))
             && count != seats.or(Some(1));
     }
-    differs
-        && values
-            .values()
-            .all(|it| it.len() == 1 && !it.contains(&None))
+    let has_one_number = |it: &BTreeSet<_>| it.len() == 1 && !it.contains(&None);
+    differs && values.values().all(has_one_number)
 }
 
 /// The contests in which a column has several groups that would each be a race. Yes and no name no groups.
@@ -157,32 +132,24 @@ fn divided_contests<'r>(cells: &[(&str, &ParsedRow<'r>)]) -> Vec<&'r str> {
         is_person_name(row.candidate) && (parse_yes_no(cell).is_none() || *cell == "1")
     }) {
         let seats = row.winning.seats.or(row.winning.marks).unwrap_or(1);
-        let (people, _) = subgroups
-            .entry((row.contest, key(cell)))
-            .or_insert((0, seats));
+        let subgroup = (row.contest, key(cell));
+        let (people, _) = subgroups.entry(subgroup).or_insert((0, seats));
         *people = people.saturating_add(1);
     }
-    let races = subgroups
-        .into_iter()
-        .filter(|(_, (people, seats))| people > seats);
-    let races: Vec<&str> = races.map(|((contest, _), _)| contest).collect();
-    let divided = races
-        .chunk_by(|one, other| one == other)
-        .filter_map(|it| it.get(1).copied());
-    divided.collect()
+    subgroups.retain(|_, (people, seats)| people > seats);
+    let races: Vec<&str> = subgroups.into_keys().map(|(contest, _)| contest).collect();
+    let by_contest = races.chunk_by(|one, other| one == other);
+    by_contest.filter_map(|it| it.get(1).copied()).collect()
 }
 
 /// Warnings about the lines of these contests that may not be people.
 pub fn doubtful_line_warnings(contests: &[&[String]]) -> Vec<String> {
     let races = || contests.iter().filter(|names| !is_question(names));
-    let has_full_names = races()
-        .flat_map(|it| *it)
-        .any(|it| is_person_name(it) && outside_brackets(it).len() > 1);
+    let lines = || races().flat_map(|it| *it);
+    let has_full_names = lines().any(|it| is_person_name(it) && outside_brackets(it).len() > 1);
     let is_doubtful = |name: &&String| {
         let name_words = outside_brackets(name);
-        let has_digits = name_words
-            .iter()
-            .any(|word| word.contains(|it: char| it.is_ascii_digit()));
+        let has_digits = name_words.concat().contains(|it: char| it.is_ascii_digit());
         let is_repeated = races().filter(|names| names.contains(name)).count() > 1;
         let is_ticket = name.contains(" and ") && name_words.len() > 3;
         name_words != ["uncommitted"]
@@ -191,14 +158,9 @@ pub fn doubtful_line_warnings(contests: &[&[String]]) -> Vec<String> {
                 || is_repeated
                 || !is_ticket && has_any(&name_words, NON_NAME_WORDS))
     };
-    let lines = races()
-        .flat_map(|it| *it)
-        .filter(|it| !is_write_ins(it) && !is_no_candidate(it));
-    let lines = lines.filter(|it| {
-        !words(it)
-            .first()
-            .is_some_and(|word| word.starts_with("abst"))
-    });
+    let is_abstention = |name: &str| words(name).first().is_some_and(|it| it.starts_with("abst"));
+    let lines =
+        lines().filter(|it| !is_write_ins(it) && !is_no_candidate(it) && !is_abstention(it));
     let name_warning = quote_names(lines.filter(is_doubtful).map(String::as_str)).map(|names| {
         format!(
             "each of these lines counts as one candidate, who can win: {names}; if one stands for many names, call it \
@@ -206,35 +168,25 @@ pub fn doubtful_line_warnings(contests: &[&[String]]) -> Vec<String> {
         )
     });
     let merge_warnings = races().filter_map(|names| {
-        let write_ins: Vec<&str> = names
-            .iter()
-            .map(String::as_str)
-            .filter(|it| is_write_ins(it))
-            .collect();
+        let mut write_ins: Vec<&str> = names.iter().map(String::as_str).collect();
+        write_ins.retain(|it| is_write_ins(it));
         let write_ins = quote_names(write_ins.iter().copied()).filter(|_| write_ins.len() > 1)?;
         Some(format!("{write_ins} become one line for write-ins"))
     });
-    name_warning
-        .into_iter()
-        .chain(merge_warnings.collect::<BTreeSet<_>>())
-        .collect()
+    let merge_warnings: BTreeSet<String> = merge_warnings.collect();
+    name_warning.into_iter().chain(merge_warnings).collect()
 }
 
 fn outside_brackets(name: &str) -> Vec<String> {
-    name.split(['(', ')', '[', ']'])
-        .step_by(2)
-        .flat_map(words)
-        .collect()
+    let parts = name.split(['(', ')', '[', ']']).step_by(2);
+    parts.flat_map(words).collect()
 }
 
 /// Each name once. `None` without any.
 fn quote_names<'n>(names: impl Iterator<Item = &'n str>) -> Option<String> {
     let names: BTreeSet<&str> = names.collect();
-    let mut labels: Vec<String> = names
-        .iter()
-        .take(MAX_LISTED)
-        .map(|it| format!("`{it}`"))
-        .collect();
+    let listed = names.iter().take(MAX_LISTED);
+    let mut labels: Vec<String> = listed.map(|it| format!("`{it}`")).collect();
     labels.extend((names.len() > MAX_LISTED).then(|| format!("{} more", names.len() - MAX_LISTED)));
     (!labels.is_empty()).then(|| caucus::listed(&labels, "and"))
 }

@@ -14,47 +14,34 @@ impl Columns {
     /// The columns that a person chose, and the likeliest ones for the rest. The error says what is wrong
     /// with a choice.
     pub fn guess(table: &Table, night: Night, overrides: &[Choice]) -> Result<Self, String> {
-        let unused_choice = overrides
-            .iter()
-            .find(|choice| choice.kind != Contests && !night.columns().contains(&choice.kind));
-        if let Some(choice) = unused_choice {
+        let kinds = [night.columns(), &[Contests]].concat();
+        if let Some(choice) = overrides.iter().find(|it| !kinds.contains(&it.kind)) {
             let (night, kind) = (night.as_str(), choice.kind);
             return Err(format!(
                 "a night of the kind `{night}` has no use for `{kind}`"
             ));
         }
-        Self::among(&[night.columns(), &[Contests]].concat(), table, overrides)
+        Self::among(&kinds, table, overrides)
     }
 
     /// A warning if the guessed column of the voters may be the wrong one.
     pub fn doubt_about_voters(&self, table: &Table) -> Option<String> {
         let profiles = Profile::all(table);
         let voters = profiles.get(self.place(Voters)?)?;
-        let number_columns = || {
-            profiles
-                .iter()
-                .filter(|it| !self.uses(it.index) && it.sum().is_some())
-        };
+        let mut number_columns: Vec<_> = profiles.iter().collect();
+        number_columns.retain(|it| !self.uses(it.index) && it.sum().is_some());
         let describe = |it: &Profile<'_>| {
-            format!(
-                "`{}` ({} in all)",
-                Self::label(table, it.index),
-                it.sum().unwrap_or(0)
-            )
+            let label = Self::label(table, it.index);
+            format!("`{label}` ({} in all)", it.sum().unwrap_or(0))
         };
-        let other_columns: Vec<String> = number_columns()
-            .filter(|it| it.may_count_voters())
-            .map(describe)
-            .collect();
+        let other_columns = number_columns.iter().filter(|it| it.may_count_voters());
+        let other_columns: Vec<String> = other_columns.copied().map(describe).collect();
         let doubt = match other_columns.len() {
-            0 if voters.mentions_only("total") && number_columns().count() > 1 => {
+            0 if voters.mentions_only("total") && number_columns.len() > 1 => {
                 "it may have the votes cast".to_owned()
             }
             0 => return None,
-            _ => format!(
-                "{} could have them too",
-                caucus::listed(&other_columns, "or")
-            ),
+            _ => caucus::listed(&other_columns, "or") + " could have them too",
         };
         Some(format!(
             "the voters are read from {}, but {doubt}; with too few voters, an outcome is called too early; choose with \
@@ -102,12 +89,10 @@ impl<'a> Guess<'a> {
     fn reserve_contests(&mut self) {
         let matches = self
             .unused_columns()
-            .filter(|it| it.fit(Contests).is_some());
-        let indexes: Vec<usize> = matches.map(|column| column.index).collect();
-        if !indexes.is_empty()
-            && let Some(columns) = self.try_columns(Contests, indexes)
-        {
-            self.columns = columns;
+            .filter_map(|it| it.fit(Contests).map(|_| it.index));
+        let indexes: Vec<usize> = matches.collect();
+        if !indexes.is_empty() && self.open_kinds.contains(&Contests) {
+            self.columns.set(Contests, indexes);
         }
     }
 
@@ -115,9 +100,7 @@ impl<'a> Guess<'a> {
         let mut fits = Vec::new();
         for kind in &self.open_kinds {
             let profiles = self.profiles.iter();
-            fits.extend(
-                profiles.filter_map(|column| Some((column.fit(*kind)?, column.index, *kind))),
-            );
+            fits.extend(profiles.filter_map(|it| Some((it.fit(*kind)?, it.index, *kind))));
         }
         fits.sort_unstable();
         for (_, index, kind) in fits {
@@ -136,9 +119,8 @@ impl<'a> Guess<'a> {
             && is_open
             && self.column_for(Surname).is_some()
             && self.column_for(Chair).is_none()
-            && let Some(name) = self
-                .column_for(Name)
-                .filter(|it| it.mentions_only("name nombre"))
+            && let Some(name) = self.column_for(Name)
+            && name.mentions_only("name nombre")
         {
             self.columns.reassign(Chair, vec![name.index]);
         }
@@ -194,9 +176,8 @@ impl<'a> Guess<'a> {
 
     /// Takes a column such as `CO` for the county, if that tells precincts apart.
     fn guess_regional_county(&mut self) {
-        let column = self
-            .unused_columns()
-            .find(|it| it.has_regional_name(County));
+        let is_county = |it: &&Profile<'_>| it.has_regional_name(County);
+        let column = self.unused_columns().find(is_county);
         if self.column_for(County).is_none()
             && let Some(columns) = column.and_then(|it| self.try_columns(County, vec![it.index]))
             && columns.repeats(self.table) < self.columns.repeats(self.table)
@@ -223,9 +204,7 @@ impl<'a> Guess<'a> {
         if has_one_row_each && self.columns.repeats_too_often(self.table) {
             revisions.extend(self.with_other_columns());
         }
-        let scored = revisions
-            .into_iter()
-            .map(|columns| (columns.repeats(self.table), columns));
+        let scored = revisions.into_iter().map(|it| (it.repeats(self.table), it));
         if let Some((repeats_left, columns)) = scored.min_by_key(|(repeats_left, _)| *repeats_left)
             && (repeats_left.saturating_mul(2) < repeats
                 || !has_one_row_each && repeats_left < repeats)
@@ -236,10 +215,8 @@ impl<'a> Guess<'a> {
 
     /// Results often have the precincts in a first column without a name, and a column `No` that is an answer.
     fn with_first_column(&self) -> Option<Columns> {
-        let first_column = self
-            .unused_columns()
-            .next()
-            .filter(|it| it.index == 0 && it.has_names())?;
+        let first_column = self.unused_columns().next();
+        let first_column = first_column.filter(|it| it.index == 0 && it.has_names())?;
         let is_unnamed = self.table.header().first().is_some_and(String::is_empty);
         let mut columns = self.try_columns(Id, Vec::new())?;
         columns.set(Name, vec![first_column.index]);
@@ -253,18 +230,14 @@ impl<'a> Guess<'a> {
         let Some(key_index) = self.columns.place(kind) else {
             return Vec::new();
         };
-        let areas = self
-            .unused_columns()
-            .filter(|it| it.is_area() && (it.index < key_index || it.mentions("ward")));
+        let areas = self.unused_columns().filter(|it| it.is_area());
+        let areas = areas.filter(|it| it.index < key_index || it.mentions("ward"));
         // `Ward` passes for the name if the precinct has only a number.
         let ward = self
             .column_for(Name)
-            .filter(|name| kind == Id && name.is_area());
-        let areas: Vec<usize> = areas
-            .take(MAX_TRIED_COLUMNS)
-            .chain(ward)
-            .map(|area| area.index)
-            .collect();
+            .filter(|it| kind == Id && it.is_area());
+        let areas = areas.take(MAX_TRIED_COLUMNS).chain(ward);
+        let areas: Vec<usize> = areas.map(|area| area.index).collect();
         let mut keys: Vec<Vec<usize>> = areas.iter().map(|area| vec![*area, key_index]).collect();
         for outer in &areas {
             let inner = areas.iter().filter(|inner| *inner > outer);
@@ -296,20 +269,12 @@ impl<'a> Guess<'a> {
         let keys = self.unused_columns().filter(|it| {
             it.fit(Id).is_some() || it.mentions("precinct pct") && it.fit(Name).is_some()
         });
-        let keys = keys
-            .filter(|column| !column.mentions("split"))
-            .map(|column| {
-                let kind = if column.fit(Id).is_none() && column.has_names() {
-                    Name
-                } else {
-                    Id
-                };
-                (kind, vec![column.index])
-            });
-        let changes = counties
-            .take(MAX_TRIED_COLUMNS)
-            .chain(keys.take(MAX_TRIED_COLUMNS))
-            .chain(no_id);
+        let keys = keys.filter(|it| !it.mentions("split")).map(|column| {
+            let is_name = column.fit(Id).is_none() && column.has_names();
+            (if is_name { Name } else { Id }, vec![column.index])
+        });
+        let changes = counties.take(MAX_TRIED_COLUMNS);
+        let changes = changes.chain(keys.take(MAX_TRIED_COLUMNS)).chain(no_id);
         changes
             .filter_map(|(kind, indexes)| self.try_columns(kind, indexes))
             .collect()
@@ -323,8 +288,7 @@ impl<'a> Guess<'a> {
 
     fn assign_first(&mut self, kind: ColumnKind, fits: impl Fn(&Profile<'a>) -> bool) {
         let column = self.unused_columns().find(|column| fits(column));
-        if let Some(columns) = column.and_then(|column| self.try_columns(kind, vec![column.index]))
-        {
+        if let Some(columns) = column.and_then(|it| self.try_columns(kind, vec![it.index])) {
             self.columns = columns;
         }
     }
@@ -336,7 +300,7 @@ impl<'a> Guess<'a> {
     fn unused_columns(&self) -> impl Iterator<Item = &'a Profile<'a>> {
         self.profiles
             .iter()
-            .filter(|column| !self.columns.uses(column.index))
+            .filter(|it| !self.columns.uses(it.index))
     }
 }
 

@@ -32,42 +32,27 @@ pub(super) fn ids(precincts: &[Precinct]) -> Result<Vec<UnitId>, Vec<Problem>> {
     let mut ids = Vec::new();
     let made_ids: Vec<Option<UnitId>> = precincts.iter().map(generate_id).collect();
     let mut ids_seen = BTreeSet::new();
-    let clashing_ids: BTreeSet<&UnitId> = made_ids
-        .iter()
-        .flatten()
-        .filter(|id| !ids_seen.insert(*id))
-        .collect();
+    let all_ids = made_ids.iter().flatten();
+    let clashing_ids: BTreeSet<&UnitId> = all_ids.filter(|id| !ids_seen.insert(*id)).collect();
     for (precinct, id) in precincts.iter().zip(&made_ids) {
-        match id
-            .clone()
-            .filter(|id| !clashing_ids.contains(id))
-            .or_else(|| hashed_id(precinct))
-        {
-            Some(id) => ids.push(id),
-            None => problems.push(Problem::new(
-                precinct.line,
-                format!(
-                    "no id can be made of `{}`; give it a name with a letter or a digit",
-                    precinct.name
-                ),
-            )),
+        let unique_id = id.clone().filter(|id| !clashing_ids.contains(id));
+        if let Some(id) = unique_id.or_else(|| hashed_id(precinct)) {
+            ids.push(id);
+        } else {
+            let advice = "give it a name with a letter or a digit";
+            let what = format!("no id can be made of `{}`; {advice}", precinct.name);
+            problems.push(Problem::new(precinct.line, what));
         }
     }
     if problems.is_empty() {
         problems = find_duplicates(precincts, &ids);
     }
-    if problems.is_empty() {
-        Ok(ids)
-    } else {
-        Err(problems)
-    }
+    problems.is_empty().then_some(ids).ok_or(problems)
 }
 
 /// The first row whose code cannot be an id, if the list has codes. One such row changes the ids of all precincts.
 pub fn unusable_code(precincts: &[Precinct]) -> Option<Problem> {
-    precincts
-        .iter()
-        .find(|precinct| !precinct.code.is_empty())?;
+    precincts.iter().find(|it| !it.code.is_empty())?;
     let mut lines = BTreeMap::new();
     precincts.iter().find_map(|Precinct { line, code, .. }| {
         let what = match code_as_id(code) {
@@ -124,16 +109,10 @@ pub(super) fn hashed_id(precinct: &Precinct) -> Option<UnitId> {
 pub(super) fn non_latin_id(prefix: &str, words: &[String]) -> Option<String> {
     let hash = merkle::sha256(words.join("-").as_bytes());
     let number = u64::from_be_bytes(*hash.as_bytes().first_chunk()?) % 10_000_000_000;
-    let latin_words = words
-        .iter()
-        .map(String::as_str)
-        .filter(|word| word.is_ascii());
-    let latin_words: Vec<&str> = std::iter::once(prefix).chain(latin_words).collect();
-    let start: String = latin_words
-        .join("-")
-        .chars()
-        .take(MAX_ID_LENGTH / 2)
-        .collect();
+    let mut latin_words = vec![prefix];
+    latin_words.extend(words.iter().map(String::as_str).filter(|it| it.is_ascii()));
+    let whole = latin_words.join("-");
+    let start: String = whole.chars().take(MAX_ID_LENGTH / 2).collect();
     (!words.is_empty()).then(|| format!("{}-{number:010}", start.trim_end_matches('-')))
 }
 
@@ -145,11 +124,9 @@ fn id_words(precinct: &Precinct) -> Option<Vec<String>> {
         &precinct.code
     };
     let mut precinct_words = words(precinct_words);
-    if precinct_words
-        .iter()
-        .any(|word| !FILLER_WORDS.contains(&word.as_str()))
-    {
-        precinct_words.retain(|word| !FILLER_WORDS.contains(&word.as_str()));
+    let is_distinctive = |word: &String| !FILLER_WORDS.contains(&word.as_str());
+    if precinct_words.iter().any(is_distinctive) {
+        precinct_words.retain(is_distinctive);
     }
     // `Dubuque 33` in Dubuque.
     if precinct_words.len() > county.len() && precinct_words.starts_with(&county) {

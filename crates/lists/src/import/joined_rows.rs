@@ -100,18 +100,14 @@ impl<'a> RowsByPrecinct<'a> {
 
     /// Whether the list shows that each group is one precinct, and leaves no doubt about its number.
     pub(super) fn can_join(&self) -> bool {
+        let mut subrows = self.multi_row_sets().flatten();
         let are_splits = !self.columns.splits.is_empty()
             && !self.has_several_districts()
-            && self
-                .multi_row_sets()
-                .flatten()
-                .all(|subrow| subrow.size.is_none());
+            && subrows.all(|subrow| subrow.size.is_none());
         // Two precincts with one name would have the same candidates.
         let has_each_result_once = |row_set: &Vec<&'a Precinct>| {
             let mut results_seen = BTreeSet::new();
-            let mut rows = row_set
-                .iter()
-                .filter_map(|subrow| self.rows.get(subrow.row));
+            let mut rows = row_set.iter().filter_map(|it| self.rows.get(it.row));
             rows.all(|row| results_seen.insert(self.columns.cells(*row)))
                 && repeated_size(row_set).is_ok()
         };
@@ -179,9 +175,7 @@ impl<'a> RowsByPrecinct<'a> {
 
 /// The number that the rows of one precinct repeat. Rows without a number are ignored.
 fn repeated_size(row_set: &[&Precinct]) -> Result<Option<u64>, Problem> {
-    let mut sizes = row_set
-        .iter()
-        .filter_map(|subrow| Some((subrow.size?, *subrow)));
+    let mut sizes = row_set.iter().filter_map(|it| Some((it.size?, *it)));
     let Some((size, first_row)) = sizes.next() else {
         return Ok(None);
     };

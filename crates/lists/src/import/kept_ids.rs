@@ -16,36 +16,27 @@ pub(super) fn kept_ids(
     precincts: &[Precinct],
     previous: &Roster,
 ) -> Result<Vec<UnitId>, Vec<Problem>> {
-    let fresh_id = ids(precincts)?;
+    let fresh_ids = ids(precincts)?;
     let earlier_ids = match_earlier_ids(precincts, &UnitIndex::new(previous));
-    let has_codes = precincts
-        .iter()
-        .zip(&earlier_ids)
-        .any(|(precinct, id)| id.is_some_and(|id| id.as_str() == precinct.code));
-    let mut used_ids: BTreeSet<String> = previous
-        .units()
-        .map(|unit| unit.id.as_str().to_lowercase())
-        .collect();
+    let mut pairs = precincts.iter().zip(&earlier_ids);
+    let has_codes = pairs.any(|(precinct, id)| id.is_some_and(|id| id.as_str() == precinct.code));
+    let used_ids = previous.units().map(|unit| unit.id.as_str().to_lowercase());
+    let mut used_ids: BTreeSet<String> = used_ids.collect();
     let mut new_id = |precinct: &Precinct, fresh_id| {
         let code = code_as_id(&precinct.code).filter(|_| has_codes);
-        let mut ids = [
-            code,
-            generate_id(precinct),
-            Some(fresh_id),
-            hashed_id(precinct),
-        ]
-        .into_iter()
-        .flatten();
+        let (made_id, hashed_id) = (generate_id(precinct), hashed_id(precinct));
+        let mut ids = [code, made_id, Some(fresh_id), hashed_id]
+            .into_iter()
+            .flatten();
         ids.find(|id| used_ids.insert(id.as_str().to_lowercase())).ok_or_else(|| {
             let what = "its id belongs to another precinct of the earlier roster; give it another code";
             vec![Problem::new(precinct.line, what)]
         })
     };
-    let rows = precincts.iter().zip(earlier_ids).zip(fresh_id);
-    rows.map(|((precinct, earlier_ids), fresh_id)| {
-        earlier_ids
-            .cloned()
-            .map_or_else(|| new_id(precinct, fresh_id), Ok)
+    let rows = precincts.iter().zip(earlier_ids).zip(fresh_ids);
+    rows.map(|((precinct, earlier_id), fresh_id)| match earlier_id {
+        Some(id) => Ok(id.clone()),
+        None => new_id(precinct, fresh_id),
     })
     .collect()
 }

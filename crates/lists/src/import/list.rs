@@ -86,10 +86,10 @@ pub fn read_precincts(
     let (sums, subrows) = sums::separate(&rows);
     let row_groups = RowsByPrecinct::new(table, &subrows);
     let join = join.or_else(|| row_groups.can_join().then_some(JoinRows::Once));
-    let precincts = join.map_or_else(
-        || subrows.clone(),
-        |mode| row_groups.join(mode, &mut problems),
-    );
+    let precincts = match join {
+        Some(mode) => row_groups.join(mode, &mut problems),
+        None => subrows.clone(),
+    };
     for precinct in &precincts {
         let fault = row_fault(precinct, columns, &name_fault);
         problems.extend(fault.map(|what| Problem::new(precinct.line, what)));
@@ -97,10 +97,8 @@ pub fn read_precincts(
     problems.extend(sums::suspected_sums(&precincts));
     if precincts.is_empty() && problems.is_empty() {
         let line = table.rows().last().map_or(1, Row::line);
-        problems.push(Problem::new(
-            line,
-            "the list has no precinct; add a row for each",
-        ));
+        let what = "the list has no precinct; add a row for each";
+        problems.push(Problem::new(line, what));
     }
     if !problems.is_empty() {
         problems.sort_by_key(|problem| problem.line);
@@ -184,22 +182,20 @@ fn row_fault(
             "`{name}` has no county; write it into every row, or delete the line if it is a heading"
         ));
     }
-    for name in [name, county].into_iter().filter(|name| !name.is_empty()) {
-        if let Some((first, _)) = name.split_once('\n') {
-            return Some(format!(
-                "`{first}` goes on after a line break; remove the break, or close the quotation mark"
-            ));
-        }
-        if let Some(fault) = name_fault(name) {
-            return Some(fault);
-        }
-        if caucus::parse_name(name).is_none() {
-            return Some(format!(
-                "`{name}` is too long or has an invisible character; write at most 120 letters"
-            ));
-        }
+    let mut names = [name, county].into_iter().filter(|name| !name.is_empty());
+    names.find_map(|name| unusable_name(name, &name_fault))
+}
+
+/// Why a cell cannot be a name, and what to do.
+pub(super) fn unusable_name(name: &str, fault: impl Fn(&str) -> Option<String>) -> Option<String> {
+    if let Some((first, _)) = name.split_once('\n') {
+        return Some(format!(
+            "`{first}` goes on after a line break; remove the break, or close the quotation mark"
+        ));
     }
-    None
+    let what = "is too long or has an invisible character; write at most 120 letters";
+    let is_invalid = caucus::parse_name(name).is_none();
+    fault(name).or_else(|| is_invalid.then(|| format!("`{name}` {what}")))
 }
 
 fn read_numbers(
@@ -233,10 +229,7 @@ fn read_numbers(
 /// A number; `None` if it is not known.
 fn read_number(row: Row<'_>, columns: &Columns, kind: ColumnKind) -> Result<Option<u64>, Problem> {
     let text = columns.cell(row, kind);
-    if matches!(
-        text.to_lowercase().as_str(),
-        "" | "-" | "–" | "—" | "?" | "n/a"
-    ) {
+    if ["", "-", "–", "—", "?", "n/a"].contains(&text.to_lowercase().as_str()) {
         return Ok(None);
     }
     let digits =
@@ -250,21 +243,15 @@ fn read_number(row: Row<'_>, columns: &Columns, kind: ColumnKind) -> Result<Opti
     let number = digits.and_then(|digits| digits.parse().ok());
     let number = number.filter(|number| *number <= caucus::MAX_WRITTEN);
     number.map(Some).ok_or_else(|| {
-        Problem::new(
-            row.line(),
-            format!(
-                "`{text}` in the column `{kind}` is not a number; write plain digits, or `-` if it is not known"
-            ),
-        )
+        let what = "is not a number; write plain digits, or `-` if it is not known";
+        let what = format!("`{text}` in the column `{kind}` {what}");
+        Problem::new(row.line(), what)
     })
 }
 
 /// Whether `7.000` may be 7. If the file implies no decimal mark, only voters are taken to be thousands.
 fn may_have_decimals(text: &str, mark: Option<DecimalMark>, kind: ColumnKind) -> bool {
-    let has_three_after = |character: char| {
-        text.split_once(character)
-            .is_some_and(|(_, fraction)| fraction.len() == 3)
-    };
+    let has_three_after = |mark: char| text.split_once(mark).is_some_and(|it| it.1.len() == 3);
     match mark {
         Some(mark) => has_three_after(mark.as_char()),
         None => kind != ColumnKind::Voters && (has_three_after('.') || has_three_after(',')),

@@ -131,17 +131,12 @@ impl Night {
     /// The kind of night and the ballot from which these rules were made. `None` for a form of a party's own.
     pub fn of(rules: &Rules) -> Option<(Self, Ballot)> {
         let form = rules.form();
+        let mut numbers = form.room().iter().chain(form.each());
+        let mut groups = rules.parts().flat_map(Rules::groups);
         let ballot = Ballot {
             title: Some(rules.title().to_owned()),
-            blank: form
-                .room()
-                .iter()
-                .chain(form.each())
-                .any(|it| it.id.as_str() == "rejected"),
-            write_ins: rules
-                .parts()
-                .flat_map(Rules::groups)
-                .any(|it| it.id.is_write_ins()),
+            blank: numbers.any(|it| it.id.as_str() == "rejected"),
+            write_ins: groups.any(|it| it.id.is_write_ins()),
             keeps_order: true,
             has_votes_only: form.room().is_empty(),
         };
@@ -205,18 +200,13 @@ impl Night {
     ) -> Result<Rules, String> {
         let takes_write_ins =
             !is_question(candidates) || candidates.iter().any(|name| is_write_ins(name));
-        let groups = self.groups(
-            candidates,
-            ballot.write_ins && takes_write_ins,
-            ballot.keeps_order,
-        )?;
+        let write_ins = ballot.write_ins && takes_write_ins;
+        let groups = self.groups(candidates, write_ins, ballot.keeps_order)?;
         let form = self.form_text(&ballot.with_blank_from(candidates.iter()));
         let method = winning.method(&form)?;
         if self.awards() && !method.is_plain() {
-            return Err(
-                "a caucus that elects delegates has no seats and no threshold of this kind"
-                    .to_owned(),
-            );
+            let what = "a caucus that elects delegates has no seats and no threshold of this kind";
+            return Err(what.to_owned());
         }
         let text = format!("{form}{method}{}", group_lines(groups));
         let rules = Rules::parse(&text).map_err(|error| error.what)?;
@@ -232,23 +222,15 @@ impl Night {
         ballot: &Ballot,
     ) -> Result<Rules, String> {
         let default_ballot = ballot.with_blank_from(contests.iter().flat_map(|it| &it.candidates));
-        let has_blank = |it: &Contest| {
-            it.has_blank
-                .unwrap_or(default_ballot.blank || self == Self::Observers)
-        };
+        let blank_by_default = default_ballot.blank || self == Self::Observers;
+        let has_blank = |it: &Contest| it.has_blank.unwrap_or(blank_by_default);
         let form = self.contests_form_text(&Ballot {
             blank: contests.iter().any(has_blank),
             ..default_ballot.clone()
         });
         let mut lines = vec![form.clone()];
         for contest in contests {
-            let Contest {
-                id,
-                name,
-                candidates,
-                winning,
-                ..
-            } = contest;
+            let (id, name, candidates) = (contest.id, &contest.name, &contest.candidates);
             let (omit_line, form) = if form.contains("\neach rejected ") && !has_blank(contest) {
                 ("without rejected\n", form.replace("\neach rejected ", "\n"))
             } else {
@@ -262,25 +244,19 @@ impl Night {
                     "`{name}` has more than {MAX_GROUPS} candidates with its write-ins"
                 ));
             }
-            shorten_ids(*id, &mut groups)?;
-            let method = winning
-                .method(&form)
-                .map_err(|what| format!("in `{name}`, {what}"))?;
-            lines.push(format!(
-                "contest {id} {name}\n{omit_line}{method}{}",
-                group_lines(groups)
-            ));
+            shorten_ids(id, &mut groups)?;
+            let method = contest.winning.method(&form);
+            let method = method.map_err(|what| format!("in `{name}`, {what}"))?;
+            let groups = group_lines(groups);
+            lines.push(format!("contest {id} {name}\n{omit_line}{method}{groups}"));
         }
-        lines.extend(
-            sheets
-                .iter()
-                .map(|(sheet, ids)| sheet_line(sheet, ids, contests)),
-        );
+        for (sheet, ids) in sheets {
+            lines.push(sheet_line(sheet, ids, contests));
+        }
         let text = lines.concat();
         let rules = Rules::parse(&text).map_err(|error| {
-            let line = (1..)
-                .zip(text.lines())
-                .find(|(number, _)| *number == error.line);
+            let mut numbered_lines = (1..).zip(text.lines());
+            let line = numbered_lines.find(|(number, _)| *number == error.line);
             format!("{}, at `{}`", error.what, line.map_or("", |(_, line)| line))
         })?;
         check_size(&rules).map_err(|error| error.to_string())?;
@@ -294,10 +270,7 @@ impl Night {
         has_write_ins: bool,
         keeps_order: bool,
     ) -> Result<Vec<Group>, String> {
-        let names = candidates
-            .iter()
-            .filter(|name| !is_no_candidate(name))
-            .cloned();
+        let names = candidates.iter().filter(|it| !is_no_candidate(it)).cloned();
         let (write_ins, people): (Vec<_>, Vec<_>) =
             names.partition(|name| has_write_ins && is_write_ins(name));
         let mut groups = groups(&people)?;
@@ -305,10 +278,8 @@ impl Night {
             groups.push(new_group(UNCOMMITTED, "Uncommitted")?);
         }
         if has_write_ins {
-            groups.push(new_group(
-                "write-ins",
-                write_ins.first().map_or("Write-ins", String::as_str),
-            )?);
+            let name = write_ins.first().map_or("Write-ins", String::as_str);
+            groups.push(new_group("write-ins", name)?);
         }
         if keeps_order {
             keep_order(&mut groups)?;
@@ -321,19 +292,15 @@ impl Night {
 /// Split contests stand in brackets, and neighbouring districts of one office in the same pair.
 fn sheet_line(sheet: &SheetId, ids: &[ContestId], contests: &[Contest]) -> String {
     let split_contest = |id: &ContestId| {
-        contests
-            .iter()
-            .find(|it| it.id == *id && it.split_on.contains(sheet))
+        let mut split = contests.iter().filter(|it| it.split_on.contains(sheet));
+        split.find(|it| it.id == *id)
     };
     let office = |id: &ContestId| Some(District::from_name(&split_contest(id)?.name)?.office);
     let office_runs =
         ids.chunk_by(|one, other| office(one).is_some() && office(one) == office(other));
     let words = office_runs.map(|run| {
-        let words = run
-            .iter()
-            .map(ContestId::as_str)
-            .collect::<Vec<_>>()
-            .join(" ");
+        let words: Vec<&str> = run.iter().map(ContestId::as_str).collect();
+        let words = words.join(" ");
         if run.iter().any(|id| split_contest(id).is_some()) {
             format!("({words})")
         } else {

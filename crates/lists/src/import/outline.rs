@@ -208,9 +208,7 @@ fn assign_counties(rows: &mut [OutlinedRow<'_>], columns: &Columns) {
                 None => Wording::new(row.text).is_county,
             }
     };
-    let first_row = rows
-        .iter()
-        .find(|row| names_county(row) || !row.is_left_out());
+    let first_row = rows.iter().find(|it| names_county(it) || !it.is_left_out());
     if columns.is_declined(County) || !first_row.is_some_and(names_county) {
         return;
     }

@@ -10,7 +10,7 @@ pub fn numbers(cell: &str) -> Result<Vec<String>, &'static str> {
     let lowercase = cell.to_lowercase();
     let is_decimal = |text: &str| {
         text.chars()
-            .all(|it| it.is_ascii_digit() || ".,+".contains(it))
+            .all(|it| matches!(it, '0'..='9' | '.' | ',' | '+'))
     };
     if let Some((mantissa, exponent)) = lowercase.split_once('e')
         && !exponent.is_empty()
@@ -22,14 +22,11 @@ pub fn numbers(cell: &str) -> Result<Vec<String>, &'static str> {
         );
     }
     let separated = cell.replace(" or ", "/").replace(" o ", "/");
-    let parts: Vec<&str> = separated
-        .split(['/', ';', ',', '\n'])
-        .map(str::trim)
-        .collect();
+    let parts = separated.split(['/', ';', ',', '\n']);
+    let parts: Vec<&str> = parts.map(str::trim).collect();
     // A slash may also follow an area code.
-    let is_list = parts
-        .iter()
-        .all(|part| count_digits(part) >= *DIGIT_COUNTS.start());
+    let min_digits = *DIGIT_COUNTS.start();
+    let is_list = parts.iter().all(|part| count_digits(part) >= min_digits);
     let parts = if is_list { parts } else { vec![cell] };
     parts.into_iter().map(clean_number).collect()
 }
@@ -50,10 +47,8 @@ fn clean_number(text: &str) -> Result<String, &'static str> {
 
 /// Counts the digits before an extension, which begins with a letter or `#`.
 fn count_digits(text: &str) -> usize {
-    let from_first_digit = text.trim_start_matches(|it: char| !it.is_ascii_digit());
-    let main_number = from_first_digit
-        .chars()
-        .take_while(|it| !it.is_alphabetic() && *it != '#');
+    let from_first_digit = text.chars().skip_while(|it| !it.is_ascii_digit());
+    let main_number = from_first_digit.take_while(|it| !it.is_alphabetic() && *it != '#');
     main_number.filter(char::is_ascii_digit).count()
 }
 

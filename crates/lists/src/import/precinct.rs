@@ -29,3 +29,13 @@ pub struct Precinct {
     /// Its sheet, once the contests are known and if not all precincts have the same.
     pub(crate) sheet: Option<SheetId>,
 }
+
+impl Precinct {
+    pub(super) fn name_or_code(&self) -> &str {
+        if self.name.is_empty() {
+            &self.code
+        } else {
+            &self.name
+        }
+    }
+}

@@ -1,6 +1,7 @@
 //! Reads which precinct a row is about, in the same way for lists of precincts and of chairs.
 
 use spreadsheet::{Row, Table};
+use text::is_digits;
 
 use super::column_kind::ColumnKind::{self, County, District, Id, Name};
 use super::columns::{Columns, join_cells};
@@ -19,9 +20,7 @@ pub(super) struct PrecinctReader<'a> {
 impl<'a> PrecinctReader<'a> {
     pub(super) fn new(table: &Table, columns: &'a Columns) -> Self {
         let has_no_fraction = |index: &usize| {
-            let mut numbers = table
-                .rows()
-                .filter_map(|row| split_decimal(row.cell(*index)));
+            let mut numbers = table.rows().filter_map(|it| split_decimal(it.cell(*index)));
             numbers.all(|(_, fraction)| matches!(fraction, "0" | "00"))
         };
         let indexes = NAME_KINDS.iter().flat_map(|kind| columns.places(*kind));
@@ -58,9 +57,7 @@ impl<'a> PrecinctReader<'a> {
 
     /// What a spreadsheet has done to one of the cells that name the precinct.
     pub(super) fn find_damage(&self, row: Row<'_>) -> Option<String> {
-        let mut indexes = NAME_KINDS
-            .iter()
-            .flat_map(|kind| self.columns.places(*kind));
+        let mut indexes = NAME_KINDS.iter().flat_map(|it| self.columns.places(*it));
         indexes.find_map(|index| damage(row.cell(*index)))
     }
 }
@@ -76,7 +73,6 @@ fn without_dash(cell: &str) -> &str {
 }
 
 fn split_decimal(cell: &str) -> Option<(&str, &str)> {
-    let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     cell.split_once(['.', ','])
         .filter(|(whole, fraction)| is_digits(whole) && is_digits(fraction))
 }

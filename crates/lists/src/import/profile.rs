@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use spreadsheet::{Likeness, Table};
+use text::{DecimalMark, has_any, is_among, whole_digits};
 
 use super::column_kind::{ColumnKind, header_words};
 use super::phone;
@@ -86,14 +87,12 @@ impl<'a> Profile<'a> {
 
     /// Whether its name has one of these words.
     pub(super) fn mentions(&self, words: &str) -> bool {
-        text::has_any(&self.header, words)
+        has_any(&self.header, words)
     }
 
     /// Whether its name has no other words than these.
     pub(super) fn mentions_only(&self, words: &str) -> bool {
-        self.header
-            .iter()
-            .all(|heading_word| words.split(' ').any(|word| heading_word == word))
+        self.header.iter().all(|word| is_among(word, words))
     }
 
     /// Whether its name speaks of voters, or of a number without saying which.
@@ -107,11 +106,7 @@ impl<'a> Profile<'a> {
 
     /// The sum of its numbers, if most rows have one.
     pub(super) fn sum(&self) -> Option<u64> {
-        let number = |value: &str| {
-            text::whole_digits(value, text::DecimalMark::Point)?
-                .parse::<u64>()
-                .ok()
-        };
+        let number = |value: &str| whole_digits(value, DecimalMark::Point)?.parse::<u64>().ok();
         let numbers = self.values.iter().filter_map(|value| number(value));
         self.most_values_are(|value| number(value).is_some())
             .then(|| numbers.fold(0, u64::saturating_add))
@@ -146,11 +141,7 @@ impl<'a> Profile<'a> {
     }
 
     pub(super) fn has_precincts(&self) -> bool {
-        self.most_values_are(|value| {
-            text::words(value)
-                .iter()
-                .any(|word| matches!(word.as_str(), "precinct" | "pct" | "recinto"))
-        })
+        self.most_values_are(|value| has_any(&text::words(value), "precinct pct recinto"))
     }
 
     /// Dates, postal codes and the ids of voters have fewer digits, or no separators.
@@ -180,9 +171,5 @@ impl<'a> Profile<'a> {
 
 /// Whether a value is more than a code such as `12B`.
 pub(super) fn has_word(value: &str) -> bool {
-    value
-        .chars()
-        .filter(|character| character.is_alphabetic())
-        .count()
-        >= 3
+    value.chars().filter(|it| it.is_alphabetic()).count() >= 3
 }

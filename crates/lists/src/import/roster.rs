@@ -72,10 +72,8 @@ pub fn with_canary(roster: &Roster, night: Night) -> Result<Roster, String> {
     let (convention, size) = if night.awards() { ("1", 1) } else { ("-", 0) };
     let county = County::parse_line(&format!("county canary {convention} 0 - Test line"))?;
     let unit = Unit::parse_line(&format!("unit canary precinct canary {size} Test line"))?;
-    Roster::new(
-        roster.counties().cloned().chain([county]),
-        roster.units().cloned().chain([unit]),
-    )
+    let counties = roster.counties().cloned().chain([county]);
+    Roster::new(counties, roster.units().cloned().chain([unit]))
 }
 
 /// A county's precincts.
@@ -110,9 +108,7 @@ impl<'a> ListedCounty<'a> {
     fn counties(&self, night: Night) -> Result<Vec<County>, Problem> {
         let worth = self.county_worth(night)?;
         let precincts = self.precincts.iter();
-        precincts
-            .map(|precinct| self.county(precinct, worth))
-            .collect()
+        precincts.map(|it| self.county(it, worth)).collect()
     }
 
     /// What its results are worth. A county's convention has the delegates that its precincts elect.
@@ -122,9 +118,7 @@ impl<'a> ListedCounty<'a> {
         }
         let mut elected: u64 = 0;
         for precinct in &self.precincts {
-            let size = precinct
-                .size
-                .filter(|size| (1..=MAX_DELEGATES).contains(size));
+            let size = precinct.size.filter(|it| (1..=MAX_DELEGATES).contains(it));
             let size = size.ok_or_else(|| {
                 let what = "has no number of delegates from 1 to 10000; write how many it elects";
                 Problem::new(precinct.line, format!("`{}` {what}", precinct.name))
@@ -150,10 +144,8 @@ impl<'a> ListedCounty<'a> {
             (None, Night::Vote | Night::EarlyVote | Night::Observers | Night::Iowa2020) => {
                 let what =
                     "has no number of delegates to the state convention; write it into its rows";
-                return Err(Problem::new(
-                    self.first_line(),
-                    format!("{} {what}", self.name()),
-                ));
+                let what = format!("{} {what}", self.name());
+                return Err(Problem::new(self.first_line(), what));
             }
         };
         let delegates = |number| {
@@ -242,10 +234,7 @@ impl<'a> ListedCounty<'a> {
     }
 
     fn name(&self) -> &str {
-        let name = self
-            .precincts
-            .first()
-            .map(|precinct| precinct.county.as_str());
+        let name = self.precincts.first().map(|it| it.county.as_str());
         name.filter(|name| !name.is_empty()).unwrap_or(WHOLE.1)
     }
 
@@ -263,10 +252,8 @@ fn district_id(name: &str) -> Result<Option<DistrictId>, &str> {
     let mut words = words(name);
     words.retain(|word| !matches!(word.as_str(), "congressional" | "district" | "distrito"));
     let id = DistrictId::parse(name).or_else(|_| DistrictId::parse(&short_id(&words)));
-    let id = id
-        .ok()
-        .or_else(|| DistrictId::parse(&non_latin_id("d", &words)?).ok());
-    id.map(Some).ok_or(name)
+    let hashed_id = || DistrictId::parse(&non_latin_id("d", &words)?).ok();
+    id.ok().or_else(hashed_id).map(Some).ok_or(name)
 }
 
 #[cfg(test)]

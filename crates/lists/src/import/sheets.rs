@@ -52,20 +52,16 @@ pub fn assign_split_sheets(
         .map_err(SheetProblems::OfPrecincts)?;
     mark_splits(&mut lists, contests);
     let sheet_kinds: BTreeSet<&Vec<SheetContest>> = lists.iter().collect();
-    let unused = contests
-        .iter()
-        .filter(|contest| !sheet_kinds.iter().any(|kind| has_contest(kind, contest.id)));
-    let unused = unused.map(|contest| {
+    let is_used = |id| sheet_kinds.iter().any(|kind| has_contest(kind, id));
+    let unused = contests.iter().filter(|it| !is_used(it.id)).map(|contest| {
         let Contest { line, name, id, .. } = contest;
         let remedy = match District::from_name(name).filter(|_| *marks != ContestMarks::default()) {
             _ if contest.is_local() => "write its county as the list of precincts does".to_owned(),
             Some(district) => format!("give a precinct the district {}", district.number),
             None => format!("write `{id}` into the list of precincts where it is asked"),
         };
-        Problem::new(
-            *line,
-            format!("no precinct has `{name}`; {remedy}, or delete its rows"),
-        )
+        let what = format!("no precinct has `{name}`; {remedy}, or delete its rows");
+        Problem::new(*line, what)
     });
     let unused: Vec<Problem> = unused.collect();
     if !unused.is_empty() {
@@ -127,11 +123,8 @@ pub fn unassigned_districts<'c>(contests: &'c [Contest], sheets: &Sheets) -> Opt
         it.split_on.is_empty() && sheets.values().all(|sheet| sheet.contains(&it.id))
     };
     offices(contests).into_iter().find_map(|office| {
-        let mut names = office
-            .into_iter()
-            .filter(is_everywhere)
-            .map(|it| it.name.as_str());
-        Some([names.next()?, names.next()?])
+        let mut shared = office.into_iter().filter(is_everywhere);
+        Some([shared.next()?.name.as_str(), shared.next()?.name.as_str()])
     })
 }
 
@@ -147,14 +140,12 @@ fn contests_of(
         let by_marks = marks.and_then(|it| it.read(&precinct.contests, contests));
         let by_name = || names.read(marks.map_or("all", |_| &precinct.contests));
         let county = county_key(&precinct.county);
-        let is_elsewhere = |id| {
-            contests
-                .iter()
-                .any(|it| it.id == id && it.is_local() && !it.counties.contains(&county))
-        };
-        let entries: Result<Vec<SheetContest>, String> = by_marks.map_or_else(by_name, Ok);
-        let is_here = |it: &SheetContest| !is_elsewhere(it.id);
-        let entries = entries.map(|list| list.into_iter().filter(is_here).collect::<Vec<_>>());
+        let is_elsewhere = |it: &Contest| it.is_local() && !it.counties.contains(&county);
+        let is_here = |id| !contests.iter().any(|it| it.id == id && is_elsewhere(it));
+        let mut entries: Result<Vec<SheetContest>, String> = by_marks.map_or_else(by_name, Ok);
+        if let Ok(list) = &mut entries {
+            list.retain(|it| is_here(it.id));
+        }
         let what = match entries {
             Ok(list) if list.is_empty() && marks.is_none() => format!(
                 "the table has no contest for the county of `{}`; write its county as the table does, in a column `county`",
@@ -170,11 +161,8 @@ fn contests_of(
             }
             Err(unknown) => {
                 let known = contests.iter().take(MAX_LISTED).map(|it| it.id.as_str());
-                let ellipsis = if contests.len() > MAX_LISTED {
-                    ", …"
-                } else {
-                    ""
-                };
+                let has_more = contests.len() > MAX_LISTED;
+                let ellipsis = if has_more { ", …" } else { "" };
                 format!(
                     "`{unknown}` is not a contest; write a contest's name, or one of {}{ellipsis}",
                     known.collect::<Vec<_>>().join(", ")
@@ -183,11 +171,7 @@ fn contests_of(
         };
         problems.push(Problem::new(precinct.line, what));
     }
-    if problems.is_empty() {
-        Ok(lists)
-    } else {
-        Err(problems)
-    }
+    problems.is_empty().then_some(lists).ok_or(problems)
 }
 
 /// A sheet is named after the contests that not all sheets have: `us1_hd57`.
@@ -198,11 +182,8 @@ fn sheet_ids<'k>(
     let named = (1_usize..).zip(sheet_kinds).filter_map(|(number, kind)| {
         let is_distinctive =
             |entry: &&SheetContest| !sheet_kinds.iter().all(|other| has_contest(other, entry.id));
-        let mut parts: Vec<&str> = kind
-            .iter()
-            .filter(is_distinctive)
-            .map(|it| it.id.as_str())
-            .collect();
+        let distinctive = kind.iter().filter(is_distinctive);
+        let mut parts: Vec<&str> = distinctive.map(|it| it.id.as_str()).collect();
         parts.extend(kind.iter().any(|it| it.is_split).then_some("split"));
         let name = if parts.is_empty() {
             "common".to_owned()
@@ -210,13 +191,12 @@ fn sheet_ids<'k>(
             parts.join("_")
         };
         let full_id = SheetId::parse(&name).ok();
-        let id = full_id
-            .filter(|id| used_ids.insert(id.clone()))
-            .or_else(|| {
-                // No contest's id has a dot, so this id is not taken.
-                let start: String = name.chars().take(24).collect();
-                SheetId::parse(&format!("{start}.{number}")).ok()
-            });
+        let free_id = full_id.filter(|id| used_ids.insert(id.clone()));
+        let id = free_id.or_else(|| {
+            // No contest's id has a dot, so this id is not taken.
+            let start: String = name.chars().take(24).collect();
+            SheetId::parse(&format!("{start}.{number}")).ok()
+        });
         Some((*kind, id?))
     });
     named.collect()
@@ -235,9 +215,8 @@ pub fn overlooked_contests(
     let mut all = table.header().iter().enumerate();
     let (index, _) = all.find(|(index, heading)| {
         let cells = table.rows().map(|row| row.cell(*index));
-        let (contest_cells, others): (Vec<_>, Vec<_>) = cells
-            .filter(|cell| !cell.is_empty())
-            .partition(|cell| names_contest(cell));
+        let values = cells.filter(|cell| !cell.is_empty());
+        let (contest_cells, others): (Vec<_>, Vec<_>) = values.partition(|it| names_contest(it));
         // If no column has the contests, one that was guessed to be the district or the county may have them.
         let is_read = match columns.place(ColumnKind::Contests) {
             Some(_) => columns.uses(*index),
@@ -305,14 +284,12 @@ impl<'c> ContestNames<'c> {
                 Err(unknown) => return Err(unknown),
             }
         }
-        Ok(all
-            .filter_map(|id| {
-                Some(SheetContest {
-                    id,
-                    is_split: *found.get(&id)?,
-                })
-            })
-            .collect())
+        let entry = |id| {
+            found
+                .get(&id)
+                .map(|&is_split| SheetContest { id, is_split })
+        };
+        Ok(all.filter_map(entry).collect())
     }
 
     /// Names have spaces and commas too, so the longest run of words that names a contest is taken. `(part)` may follow it.
@@ -323,23 +300,19 @@ impl<'c> ContestNames<'c> {
         };
         let tokens = fragment.split([' ', '\n', ',', '/', '+']);
         let tokens: Vec<&str> = tokens.filter(|token| !key(token).is_empty()).collect();
-        let as_code = |token: &&str| {
-            Some(whole_contest(
-                self.contests.iter().find(|it| it.code == *token)?.id,
-            ))
-        };
+        let by_code = |token: &&str| self.contests.iter().find(|it| it.code == *token);
+        let as_code = |token: &&str| by_code(token).map(|it| whole_contest(it.id));
         if let Some(ids) = tokens.iter().map(as_code).collect() {
             return Ok(ids);
         }
         let (mut rest, mut ids) = (tokens.as_slice(), Vec::new());
         while let Some((first, after_first)) = rest.split_first() {
-            let named = (1..=rest.len().min(self.max_words))
-                .rev()
-                .find_map(|length| {
-                    let (run, after) = rest.split_at_checked(length)?;
-                    let run: Vec<String> = run.iter().flat_map(|token| key(token)).collect();
-                    Some((*self.ids_by_name.get(&run)?, after))
-                });
+            let mut lengths = (1..=rest.len().min(self.max_words)).rev();
+            let named = lengths.find_map(|length| {
+                let (run, after) = rest.split_at_checked(length)?;
+                let run: Vec<String> = run.iter().flat_map(|token| key(token)).collect();
+                Some((*self.ids_by_name.get(&run)?, after))
+            });
             rest = match named {
                 Some((id, after)) => {
                     ids.push(whole_contest(id));

@@ -16,9 +16,7 @@ pub fn staff(precincts: usize) -> String {
         let role = name.to_lowercase();
         (1..=count).map(move |number| format!("{name} {number},{role}\n"))
     });
-    std::iter::once("name,role\n".to_owned())
-        .chain(rows)
-        .collect()
+    format!("name,role\n{}", rows.collect::<String>())
 }
 
 #[cfg(test)]

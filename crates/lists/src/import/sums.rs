@@ -52,10 +52,8 @@ impl<'a> Sums<'a> {
         let mut sums = Self::default();
         for precinct in precincts {
             sums.all.add(precinct);
-            sums.counties
-                .entry(&precinct.county)
-                .or_default()
-                .add(precinct);
+            let county = sums.counties.entry(&precinct.county).or_default();
+            county.add(precinct);
         }
         sums
     }
@@ -66,9 +64,7 @@ impl<'a> Sums<'a> {
 pub(super) fn separate(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>) {
     let counties: Vec<Vec<String>> = rows.iter().map(|row| words(&row.county)).collect();
     // A county named `Adair Total` is not a county.
-    let counties = counties
-        .iter()
-        .filter(|county| !county.iter().any(is_sum_word));
+    let counties = counties.iter().filter(|it| !it.iter().any(is_sum_word));
     let counties: BTreeSet<&str> = counties.flatten().map(String::as_str).collect();
     let (labelled_sums, rows): (Vec<_>, Vec<_>) =
         rows.iter().partition(|row| is_labelled_sum(row, &counties));
@@ -94,10 +90,7 @@ pub(super) fn separate(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>) {
 }
 
 fn is_labelled_sum(row: &Precinct, counties: &BTreeSet<&str>) -> bool {
-    let words: Vec<String> = [&row.name, &row.code, &row.county]
-        .into_iter()
-        .flat_map(|text| words(text))
-        .collect();
+    let words = [words(&row.name), words(&row.code), words(&row.county)].concat();
     is_sum_label(&words, |word| counties.contains(word))
 }
 

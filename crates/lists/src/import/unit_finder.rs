@@ -58,15 +58,10 @@ impl<'a> UnitFinder<'a> {
 
     fn look_up(&self, row: Row<'_>, precinct: &Precinct) -> RowSubject {
         let matched = self.unit_index.find(precinct).or_else(|why| {
-            let spellings = [
-                Some(without_prefix(precinct)),
-                self.with_county_id(precinct),
-            ];
-            spellings
-                .iter()
-                .flatten()
-                .find_map(|other| self.unit_index.find(other).ok())
-                .ok_or(why)
+            let mut spellings =
+                std::iter::once(without_prefix(precinct)).chain(self.with_county_id(precinct));
+            let unit = spellings.find_map(|other| self.unit_index.find(&other).ok());
+            unit.ok_or(why)
         });
         match matched {
             Ok(unit) => RowSubject::Unit(unit),

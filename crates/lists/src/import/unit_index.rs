@@ -22,14 +22,9 @@ impl<'a> UnitIndex<'a> {
         for unit in roster.units() {
             names.entry(words(&unit.name)).or_default().push(unit);
         }
-        let ids = roster
-            .units()
-            .map(|unit| (unit.id.as_str().to_lowercase(), unit));
-        Self {
-            roster,
-            ids: ids.collect(),
-            names,
-        }
+        let lowercase_id = |unit: &Unit| unit.id.as_str().to_lowercase();
+        let ids = roster.units().map(|it| (lowercase_id(it), it)).collect();
+        Self { roster, ids, names }
     }
 
     /// The units whose id this row may have been given, the likeliest first.
@@ -40,15 +35,12 @@ impl<'a> UnitIndex<'a> {
 
     /// The units of the row's county with its name. A roster may have the county before the name and the code after it.
     pub(super) fn by_name(&self, precinct: &Precinct) -> Vec<&'a Unit> {
-        let Precinct {
-            name, code, county, ..
-        } = precinct;
-        let name = if name.is_empty() { code } else { name };
+        let (code, county, name) = (&precinct.code, &precinct.county, precinct.name_or_code());
         let is_number = !name.contains(char::is_alphabetic);
         let full_name = if is_number {
             format!("{county} {name}")
         } else {
-            name.clone()
+            name.to_owned()
         };
         let units_named = |name: &str| -> Vec<&'a Unit> {
             let units = self.names.get(&words(name)).into_iter().flatten().copied();
@@ -64,19 +56,12 @@ impl<'a> UnitIndex<'a> {
 
     pub(super) fn find(&self, precinct: &Precinct) -> Result<UnitId, String> {
         let by_id = self.by_id(precinct);
-        let agreeing_unit = by_id
-            .iter()
-            .find(|unit| self.check_agreement(unit, precinct).is_ok());
-        if let Some(unit) = agreeing_unit.or_else(|| by_id.first()) {
-            return self
-                .check_agreement(unit, precinct)
-                .map(|()| unit.id.clone());
+        let agrees = |unit: &&&Unit| self.check_agreement(unit, precinct).is_ok();
+        if let Some(unit) = by_id.iter().find(agrees).or_else(|| by_id.first()) {
+            self.check_agreement(unit, precinct)?;
+            return Ok(unit.id.clone());
         }
-        let label = if precinct.name.is_empty() {
-            &precinct.code
-        } else {
-            &precinct.name
-        };
+        let label = precinct.name_or_code();
         match self.by_name(precinct).as_slice() {
             [unit] => Ok(unit.id.clone()),
             [] if !self.has_county(&precinct.county) => Err(format!(

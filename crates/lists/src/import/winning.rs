@@ -1,7 +1,7 @@
 //! Reads how a contest is won from the cells, the name and the options that say it.
 
 use caucus::{Base, ColumnId, Method, Needs};
-use text::words;
+use text::{has_any, is_among, words};
 
 const NUMBER_WORDS: [&str; 12] = [
     "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven",
@@ -36,10 +36,7 @@ pub enum Threshold {
 impl Threshold {
     /// The error has the forms that are understood.
     pub fn parse(text: &str) -> Result<Self, String> {
-        if matches!(
-            words(text).concat().as_str(),
-            "" | "none" | "plurality" | "mostvotes"
-        ) {
+        if ["", "none", "plurality", "mostvotes"].contains(&words(text).concat().as_str()) {
             return Ok(Self::Plurality);
         }
         let plain = text::without_exponent(text);
@@ -67,16 +64,11 @@ impl Winning {
         }
         let parse_count = |cell: &str| {
             let plain = text::without_exponent(cell);
-            let integer = plain
-                .as_deref()
-                .unwrap_or(cell)
-                .trim_end_matches(".0")
-                .trim_end_matches(",0");
-            match words(integer)
-                .iter()
-                .filter_map(|word| small_number(word))
-                .collect::<Vec<_>>()[..]
-            {
+            let number = plain.as_deref().unwrap_or(cell);
+            let integer = number.trim_end_matches(".0").trim_end_matches(",0");
+            let parts = words(integer);
+            let counts: Vec<u8> = parts.iter().filter_map(|it| small_number(it)).collect();
+            match counts[..] {
                 _ if words(cell).is_empty() => Ok(None),
                 [count] => Ok(Some(count)),
                 _ => Err(format!(
@@ -99,33 +91,24 @@ impl Winning {
             ..Self::default()
         };
         let name = name.replace(" - ", ",");
-        for remark in name
-            .split(['(', ')', '[', ']', ',', ':', ';', '–', '—'])
-            .skip(1)
-        {
+        let parts = name.split(['(', ')', '[', ']', ',', ':', ';', '–', '—']);
+        for remark in parts.skip(1) {
             let remark_words = words(remark);
-            let verbs = ["choose", "select", "pick", "mark", "elect"].into_iter();
-            let mut verbs =
-                verbs.filter(|verb| remark_words.first().is_some_and(|first| first == verb));
+            let verb = remark_words.first().map(String::as_str);
+            let verb = verb.filter(|it| is_among(it, "choose select pick mark elect"));
             winning.marks = winning
                 .marks
-                .or_else(|| marks_after(&remark_words, &[verbs.next()?]));
-            winning.marks = winning
-                .marks
+                .or_else(|| marks_after(&remark_words, &[verb?]))
                 .or_else(|| marks_after(&remark_words, &["vote", "por"]));
+            let seat_words = "seats openseats positions vacancies tobeelected puestos";
             if let Some((count, rest)) = remark_words.split_first()
-                && matches!(
-                    rest.concat().as_str(),
-                    "seats" | "openseats" | "positions" | "vacancies" | "tobeelected" | "puestos"
-                )
+                && is_among(&rest.concat(), seat_words)
             {
                 winning.seats = small_number(count);
             }
-            let is_requirement = remark_words.iter().any(|it| {
-                ["need", "requir", "majority"]
-                    .iter()
-                    .any(|stem| it.starts_with(stem))
-            });
+            let stems = ["need", "requir", "majority"];
+            let has_stem = |word: &String| stems.iter().any(|stem| word.starts_with(stem));
+            let is_requirement = remark_words.iter().any(has_stem);
             let needs = Needs::read(remark).filter(|_| is_requirement);
             winning.needs = winning.needs.or_else(|| needs.map(Threshold::Share));
         }
@@ -145,14 +128,9 @@ impl Winning {
                 ));
             }
         }
-        if self
-            .needs
-            .zip(other.needs)
-            .is_some_and(|(one, other)| one != other)
-        {
-            return Err(
-                "it has two different thresholds; write the same one everywhere".to_owned(),
-            );
+        if self.needs.zip(other.needs).is_some_and(|it| it.0 != it.1) {
+            let what = "it has two different thresholds; write the same one everywhere";
+            return Err(what.to_owned());
         }
         Ok(Self {
             seats: self.seats.or(other.seats),
@@ -163,14 +141,11 @@ impl Winning {
 
     /// What an existing contest has.
     pub fn of_method(method: Method) -> Self {
+        let needs = method.needs().map(Threshold::Share);
         Self {
             seats: Some(method.seats()),
             marks: Some(method.marks()),
-            needs: Some(
-                method
-                    .needs()
-                    .map_or(Threshold::Plurality, Threshold::Share),
-            ),
+            needs: Some(needs.unwrap_or(Threshold::Plurality)),
         }
     }
 
@@ -179,10 +154,8 @@ impl Winning {
         let seats = self.seats.or(self.marks).unwrap_or(1);
         let marks = self.marks.unwrap_or(seats);
         let column = |id: &str| {
-            let exists = ["room", "each"]
-                .iter()
-                .any(|word| form.contains(&format!("\n{word} {id} ")));
-            ColumnId::parse(id).filter(|_| exists)
+            let has_line = |keyword: &str| form.contains(&format!("\n{keyword} {id} "));
+            ColumnId::parse(id).filter(|_| has_line("room") || has_line("each"))
         };
         let Some(Threshold::Share(mut needs)) = self.needs else {
             return Ok(Method::new(seats, marks, None)?);
@@ -202,18 +175,8 @@ impl Winning {
 
 /// A warning if this name or cell speaks of a way of voting that cannot be counted.
 pub fn other_method(text: &str) -> Option<String> {
-    let method_words = [
-        "rank",
-        "ranked",
-        "stv",
-        "rcv",
-        "irv",
-        "transferable",
-        "preferential",
-        "cumulative",
-        "instant",
-    ];
-    words(text).iter().any(|word| method_words.contains(&word.as_str())).then(|| {
+    let method_words = "rank ranked stv rcv irv transferable preferential cumulative instant";
+    has_any(&words(text), method_words).then(|| {
         format!(
             "`{text}` suggests ranked or cumulative voting, which Tally cannot count: it adds up marks, and the most \
              marks win; count such a contest elsewhere"
@@ -236,9 +199,7 @@ fn marks_after(words: &[String], verb: &[&str]) -> Option<u8> {
 
 pub(super) fn small_number(word: &str) -> Option<u8> {
     let spelled_number = (1..).zip(NUMBER_WORDS).find(|(_, name)| *name == word);
-    let number = spelled_number
-        .map(|(number, _)| number)
-        .or_else(|| word.parse().ok());
+    let number = spelled_number.map_or_else(|| word.parse().ok(), |(number, _)| Some(number));
     number.filter(|number| (1..=64).contains(number))
 }
 

@@ -24,9 +24,8 @@ impl Wording {
     pub(super) fn new(text: &str) -> Self {
         let words = words(text);
         let find_word = |known: &'static str, word: Option<&String>| {
-            known
-                .split(' ')
-                .find(|known| word.is_some_and(|word| word == known))
+            let word = word?;
+            known.split(' ').find(|known| known == word)
         };
         let has_of_second = words.get(1).is_some_and(|word| word == "of");
         let area = find_word(AREA_SUFFIXES, words.last())

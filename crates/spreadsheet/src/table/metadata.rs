@@ -202,7 +202,7 @@ fn describe_cells((row, column): Position, count: usize) -> String {
 pub fn column_letters(column: usize) -> String {
     let digits = std::iter::successors(Some(column), |number| (number / 26).checked_sub(1));
     let letters = digits.filter_map(|digit| ('A'..='Z').nth(digit % 26));
-    Vec::from_iter(letters).into_iter().rev().collect()
+    letters.collect::<Vec<_>>().into_iter().rev().collect()
 }
 
 /// The first names, and how many follow.
