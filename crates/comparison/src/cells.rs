@@ -184,7 +184,7 @@ impl NoCell {
 /// blank or rejected ballots: with several seats they count marks.
 fn non_candidate_reason(name: &str) -> Option<String> {
     let words = text::words(name);
-    let is_known = |word: &String| BALLOT_WORDS.split(' ').any(|known| known == word.as_str());
+    let is_known = |word: &String| text::is_among(word, BALLOT_WORDS);
     if is_sum_label(&words, |_| false) {
         Some(COMPUTED_REASON.to_owned())
     } else if !words.is_empty() && words.iter().all(is_known) {

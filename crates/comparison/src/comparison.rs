@@ -44,10 +44,8 @@ impl<'a> Comparison<'a> {
     pub fn of(counts: &Counts, published: &'a PublishedSheets) -> Result<Self, TotalsError> {
         let (mut cell_counts, mut differing) = (Vec::new(), Vec::new());
         let (mut withheld, mut unreported) = (Vec::new(), Vec::new());
-        let stated_units = published
-            .roster
-            .units()
-            .filter_map(|unit| Some((unit, counts.units.get(&unit.id)?)));
+        let units = published.roster.units();
+        let stated_units = units.filter_map(|unit| Some((unit, counts.units.get(&unit.id)?)));
         for (unit, cells) in stated_units {
             match published.sheets.get(&unit.id) {
                 Some(sheet) => {
@@ -62,15 +60,10 @@ impl<'a> Comparison<'a> {
         let last_seat_pair = rankings.first().and_then(|it| last_seat_pair(it.as_ref()?));
         differing.sort_by_cached_key(|it| {
             let at_last_seat = last_seat_pair.map(|pair| it.effect.size_between(pair));
-            Reverse((
-                at_last_seat,
-                it.effect.size.clone(),
-                it.cells.iter().map(difference_size).max(),
-            ))
+            let largest_difference = it.cells.iter().map(difference_size).max();
+            Reverse((at_last_seat, it.effect.size.clone(), largest_difference))
         });
-        let [lead, claimed_lead] = rankings
-            .each_ref()
-            .map(|it| Lead::from_ranking(it.as_ref()));
+        let [lead, claimed_lead] = rankings.map(|it| Lead::from_ranking(it.as_ref()));
         Ok(Self {
             units: cell_counts.len(),
             cells: cell_counts.iter().sum(),
@@ -92,10 +85,8 @@ impl<'a> Comparison<'a> {
 /// The two candidates on both sides of the last of several seats.
 fn last_seat_pair(ranking: &Ranking) -> Option<&[Line]> {
     let seats = usize::from(ranking.method().seats());
-    ranking
-        .candidates()
-        .get(seats - 1..=seats)
-        .filter(|_| seats > 1)
+    let pair = ranking.candidates().get(seats - 1..=seats);
+    pair.filter(|_| seats > 1)
 }
 
 /// The ranking of the published sheets, and the one with the campaign's figures.
@@ -132,19 +123,11 @@ impl<'a> DifferingUnit<'a> {
         if cells.is_empty() {
             return Ok(None);
         }
-        let is_ranking_cell = |cell: &Cell| {
-            published
-                .rules
-                .form()
-                .result()
-                .columns()
-                .any(|it| it == cell.column)
-        };
+        let result = published.rules.form().result();
+        let is_ranking_cell = |cell: &Cell| result.columns().any(|it| it == cell.column);
         cells.sort_by_key(|it| Reverse((is_ranking_cell(&it.cell), difference_size(it))));
-        let claimed = sheet
-            .clone()
-            .with(cells.iter().map(|it| (it.cell.clone(), it.other)));
-        let effect = Effect::new(published, unit, sheet, claimed)?;
+        let claimed = cells.iter().map(|it| (it.cell.clone(), it.other));
+        let effect = Effect::new(published, unit, sheet, sheet.clone().with(claimed))?;
         Ok(Some(Self {
             unit,
             cells,

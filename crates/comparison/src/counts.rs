@@ -71,10 +71,8 @@ impl Counts {
             } else {
                 finder.find(row)
             };
-            let is_empty = layout
-                .figures
-                .iter()
-                .all(|(index, _)| is_no_figure(row.cell(*index)));
+            let mut figures = layout.figures.iter();
+            let is_empty = figures.all(|(index, _)| is_no_figure(row.cell(*index)));
             match subject {
                 RowSubject::Unit(unit) if !unit.is_canary() => reader.read_row(&unit, row),
                 _ if is_empty => {}
@@ -90,15 +88,12 @@ impl Counts {
     /// contest of a unit that has figures, or else with the first on its sheet. `is_sole` gives them to this contest.
     #[must_use]
     pub fn part(&self, rules: &Rules, roster: &Roster, contest: &Rules, is_sole: bool) -> Self {
-        let cell_pairs: Vec<(Cell, Cell)> = contest
-            .cells()
-            .map(|it| (contest.whole_cell(&it), it))
-            .collect();
+        let cell_pairs = contest.cells().map(|it| (contest.whole_cell(&it), it));
+        let cell_pairs: Vec<(Cell, Cell)> = cell_pairs.collect();
         let units = self.units.iter().filter_map(|(id, cells)| {
             let contests = rules.of_unit(roster.unit(id)?).parts();
-            contests
-                .clone()
-                .find(|it| it.contest() == contest.contest())?;
+            let is_this_contest = |part: &Rules| part.contest() == contest.contest();
+            contests.clone().find(|it| is_this_contest(it))?;
             let has_figures = |contest: &&Rules| {
                 let mut part_cells = contest.cells().map(|cell| contest.whole_cell(&cell));
                 part_cells.any(|cell| cell.group.is_some() && cells.contains_key(&cell))
@@ -106,7 +101,7 @@ impl Counts {
             let is_first = || {
                 let first = contests.clone().find(has_figures);
                 let first = first.or_else(|| contests.clone().next());
-                first.is_some_and(|first| first.contest() == contest.contest())
+                first.is_some_and(is_this_contest)
             };
             let figures = cell_pairs.iter().filter_map(|(whole, cell)| {
                 let figure = *cells.get(whole)?;
@@ -129,10 +124,8 @@ impl<'a> Reader<'a> {
             let cell = cell.and_then(|cell| self.check_on_sheet(unit, cell));
             let (figure, is_empty) = (row.count_at(index), is_no_figure(row.cell(index)));
             if let (Ok(cell), Err(_)) = (&cell, &figure) {
-                self.gaps
-                    .entry((unit.clone(), cell.clone()))
-                    .or_default()
-                    .push((row, index));
+                let gaps = self.gaps.entry((unit.clone(), cell.clone()));
+                gaps.or_default().push((row, index));
             }
             match (cell, figure) {
                 _ if is_empty => {}
@@ -159,19 +152,14 @@ impl<'a> Reader<'a> {
 
     /// Refuses the cell of a contest that the unit does not have.
     fn check_on_sheet(&self, unit: &UnitId, cell: Cell) -> Result<Cell, NoCell> {
-        let sheet = self
-            .layout
-            .headings
-            .whole
-            .as_ref()
-            .zip(self.roster.unit(unit));
-        match (sheet, &cell.group) {
-            (Some((rules, unit)), Some(row)) if rules.of_unit(unit).row_name(row).is_none() => {
-                let why = "figures of a contest that is not on the precinct's sheet";
-                Err(NoCell::new(why.to_owned()))
-            }
-            _ => Ok(cell),
+        if let Some(rules) = &self.layout.headings.whole
+            && let (Some(unit), Some(row)) = (self.roster.unit(unit), &cell.group)
+            && rules.of_unit(unit).row_name(row).is_none()
+        {
+            let why = "figures of a contest that is not on the precinct's sheet";
+            return Err(NoCell::new(why.to_owned()));
         }
+        Ok(cell)
     }
 
     fn leave_out(&mut self, row: Row<'_>, why: impl Into<String>) {
@@ -216,12 +204,8 @@ impl<'a> Reader<'a> {
     fn usual_modes(&self) -> BTreeSet<VotingMode> {
         let mut counts: BTreeMap<VotingMode, usize> = BTreeMap::new();
         let mut total = 0;
-        for (_, statements) in self
-            .units
-            .values()
-            .flatten()
-            .filter(|(cell, _)| !self.is_room_figure(cell))
-        {
+        let cells = self.units.values().flatten();
+        for (_, statements) in cells.filter(|(cell, _)| !self.is_room_figure(cell)) {
             total += 1;
             for mode in self.modes_in(statements) {
                 *counts.entry(mode).or_default() += 1;
@@ -234,9 +218,8 @@ impl<'a> Reader<'a> {
     fn modes_in(&self, statements: &[Statement<'_>]) -> BTreeSet<VotingMode> {
         let columns = self.layout.splits.modes.iter();
         let modes = columns.flat_map(|&column| {
-            statements
-                .iter()
-                .map(move |it| (column, split_value(it.row.cell(column))))
+            let values = statements.iter().map(move |it| it.row.cell(column));
+            values.map(move |value| (column, split_value(value)))
         });
         modes.collect()
     }
@@ -277,29 +260,21 @@ impl<'a> Reader<'a> {
         } else {
             splits.columns()
         };
-        let parts = |row: Row<'_>| {
-            columns
-                .iter()
-                .map(|it| split_value(row.cell(*it)))
-                .collect::<Vec<_>>()
+        let parts = |row: Row<'_>| -> Vec<_> {
+            let values = columns.iter().map(|it| row.cell(*it));
+            values.map(split_value).collect()
         };
         let (own_parts, text) = (parts(row), row.cell(index));
         let covers_gap = |it: &Statement<'_>| {
             let other = parts(it.row);
             if other != own_parts {
-                return other
-                    .iter()
-                    .zip(&own_parts)
-                    .all(|(other, own_parts)| other.is_none() || other == own_parts);
+                let mut pairs = other.iter().zip(&own_parts);
+                return pairs.all(|(other, own)| other.is_none() || other == own);
             }
-            let mut labels = splits
-                .unclear
-                .iter()
-                .chain(&self.layout.group_column)
-                .filter(|_| !is_room_figure);
+            let mut labels = splits.unclear.iter().chain(&self.layout.group_column);
             is_no_figure(text)
                 && (text.is_empty() || it.index == index)
-                && labels.all(|column| it.row.cell(*column) == row.cell(*column))
+                && (is_room_figure || labels.all(|&label| it.row.cell(label) == row.cell(label)))
         };
         let is_total = own_parts.iter().all(Option::is_none)
             && statements.iter().all(|it| parts(it.row) != own_parts);
@@ -324,14 +299,9 @@ impl<'a> Reader<'a> {
                 continue;
             }
             let is_room_figure = self.is_room_figure(&cell);
-            let gaps = self
-                .gaps
-                .remove(&(unit.clone(), cell.clone()))
-                .unwrap_or_default();
-            if let Some((row, _)) = gaps
-                .into_iter()
-                .find(|gap| self.is_missing_part(*gap, &statements, is_room_figure))
-            {
+            let gaps = self.gaps.remove(&(unit.clone(), cell.clone()));
+            let is_missing = |gap: &_| self.is_missing_part(*gap, &statements, is_room_figure);
+            if let Some((row, _)) = gaps.into_iter().flatten().find(is_missing) {
                 let why = "a part of this figure is hidden or cannot be read, so the figure is not compared; write every \
                            part as a number, also 0";
                 self.notes
@@ -368,10 +338,8 @@ impl<'a> Reader<'a> {
             }
         }
         let (layout, Notes { left_out, added }) = (self.layout, self.notes);
-        let left_out = left_out.into_iter();
-        let mut left_out: Vec<_> = left_out
-            .map(|(why, lines)| LeftOut { lines, why })
-            .collect();
+        let entry = |(why, lines)| LeftOut { lines, why };
+        let mut left_out: Vec<_> = left_out.into_iter().map(entry).collect();
         left_out.sort_by_key(|it| it.lines.first().copied());
         let added = added.into_iter().map(|(index, rows)| AddedRows {
             column: layout.label(index),

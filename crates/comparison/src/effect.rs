@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use caucus::{
     Basis, Cell, GroupId, Kind, Line, People, Ranking, ResultRow, Rules, Scale, Sde, Standing,
-    Totals, TotalsError, Unit, Worksheet,
+    Totals, TotalsError, Unit, Worksheet, unit_sdes,
 };
 
 use super::published::PublishedSheets;
@@ -49,13 +49,10 @@ type GroupTotals = BTreeMap<GroupId, Sde>;
 impl Effect {
     /// The changes of these candidates' totals, added up.
     pub(super) fn size_between(&self, lines: &[Line]) -> Sde {
-        let shifts = self
-            .shifts
-            .iter()
-            .filter(|(id, _)| lines.iter().any(|it| it.group == *id));
-        shifts
-            .map(|(_, Shift::Gain(size) | Shift::Loss(size))| size.clone())
-            .sum()
+        let is_listed = |id: &GroupId| lines.iter().any(|it| it.group == *id);
+        let shifts = self.shifts.iter().filter(|(id, _)| is_listed(id));
+        let sizes = shifts.map(|(_, Shift::Gain(size) | Shift::Loss(size))| size.clone());
+        sizes.sum()
     }
 
     /// The effect if `claimed` replaced the unit's published sheet `current`.
@@ -66,10 +63,8 @@ impl Effect {
         claimed: Worksheet,
     ) -> Result<Self, TotalsError> {
         let (sheet, undecided) = apply_award(&published.rules, unit, current, claimed);
-        let (before, after) = (
-            affected_totals(published, unit, current)?,
-            affected_totals(published, unit, &sheet)?,
-        );
+        let before = affected_totals(published, unit, current)?;
+        let after = affected_totals(published, unit, &sheet)?;
         let (mut shifts, mut gain, mut loss) = (Vec::new(), Sde::zero(), Sde::zero());
         let pairs = before.into_iter().zip(after.into_values());
         for ((group, before), after) in pairs.filter(|((_, before), after)| before != after) {
@@ -82,10 +77,8 @@ impl Effect {
             }
         }
         let result = published.rules.form().result();
-        let sums = (
-            current.total(result),
-            sheet.total(result).saturating_add(undecided),
-        );
+        let claimed_sum = sheet.total(result).saturating_add(undecided);
+        let sums = (current.total(result), claimed_sum);
         Ok(Self {
             delegate_sums: (published.rules.award().is_some() && sums.0 != sums.1).then_some(sums),
             shifts,
@@ -105,30 +98,24 @@ fn apply_award(
     current: &Worksheet,
     claimed: Worksheet,
 ) -> (Worksheet, u64) {
-    let award_column = rules
-        .award()
-        .and_then(|_| rules.form().result().columns().next());
-    let Some(column) = award_column else {
+    let result = rules.form().result();
+    let Some(column) = rules.award().and_then(|_| result.columns().next()) else {
         return (claimed, 0);
     };
     let award = |sheet: &Worksheet| {
         let award = caucus::recomputed(rules, unit, sheet);
-        let cells = rules
-            .groups()
-            .iter()
-            .map(|it| (Cell::of(column, &it.id), award.by.get(&it.id).get()));
+        let groups = rules.groups().iter();
+        let cells = groups.map(|it| (Cell::of(column, &it.id), award.by.get(&it.id).get()));
         (cells.collect::<Vec<_>>(), award.undecided.get())
     };
     let rule_award = award(&claimed);
-    let stated_cells = claimed.column(column).iter();
-    let stated_cells: Vec<_> = stated_cells
-        .filter(|it| !current.column(column).contains(it))
-        .collect();
+    let mut stated_cells = claimed.column(column).to_vec();
+    stated_cells.retain(|it| !current.column(column).contains(it));
     let follows_rules = if stated_cells.is_empty() {
         rule_award != award(current)
     } else {
         stated_cells.iter().all(|it| rule_award.0.contains(it))
-            && claimed.total(rules.form().result()) != current.total(rules.form().result())
+            && claimed.total(result) != current.total(result)
     };
     if follows_rules {
         (claimed.with(rule_award.0), rule_award.1)
@@ -145,20 +132,12 @@ fn affected_totals(
 ) -> Result<GroupTotals, TotalsError> {
     let PublishedSheets { rules, roster, .. } = published;
     match unit.kind {
-        Kind::Precinct { .. } => Ok(caucus::unit_sdes(
-            unit,
-            sheet,
-            &Totals::default(),
-            roster,
-            rules,
-        )),
+        Kind::Precinct { .. } => Ok(unit_sdes(unit, sheet, &Totals::default(), roster, rules)),
         Kind::Satellite { .. } => {
-            let pool_sites = published
-                .unit_sheets()
-                .filter(|(other, _)| other.kind == unit.kind && other.id != unit.id);
-            let rows = totals(published, pool_sites.chain([(unit, sheet)]))?
-                .1
-                .into_iter();
+            let sheets = published.unit_sheets();
+            let pool_sites = sheets.filter(|(it, _)| it.kind == unit.kind && it.id != unit.id);
+            let (_, rows) = totals(published, pool_sites.chain([(unit, sheet)]))?;
+            let rows = rows.into_iter();
             Ok(rows.filter_map(|row| Some((row.group?, row.sde))).collect())
         }
     }
@@ -176,12 +155,8 @@ fn totals<'s>(
         pool.attendees = People::new(pool.attendees.get().saturating_add(withheld))
             .ok_or(TotalsError::TooLarge)?;
     }
-    let results = totals.results(
-        Basis::Reported,
-        roster.counties(),
-        rules,
-        &Scale::of(roster.counties()),
-    )?;
+    let scale = Scale::of(roster.counties());
+    let results = totals.results(Basis::Reported, roster.counties(), rules, &scale)?;
     Ok((totals, results.statewide))
 }
 
@@ -196,18 +171,12 @@ pub(super) fn ranking(
         let findings = || caucus::findings(unit, rules, sheet).into_iter();
         published.under_review.contains(&unit.id) && findings().any(|it| it.code.is_impossible())
     });
-    let unit_sdes = impossible_sheets
-        .map(|(unit, it)| (*unit, caucus::unit_sdes(unit, it, &sums, roster, rules), it));
-    let unit_sdes: Vec<_> = unit_sdes.collect();
+    let sdes = |unit, sheet| unit_sdes(unit, sheet, &sums, roster, rules);
+    let doubted = impossible_sheets.map(|&(unit, sheet)| (unit, sdes(unit, sheet), sheet));
+    let doubted: Vec<_> = doubted.collect();
+    let doubted = doubted.iter().map(|(unit, sdes, it)| (*unit, sdes, *it));
     let ranking = Ranking::of(rules, &rows, &published.withdrawn);
-    Ok(ranking.map(|it| {
-        it.doubting_sheets(
-            rules,
-            unit_sdes
-                .iter()
-                .map(|(unit, unit_sdes, sheet)| (*unit, unit_sdes, **sheet)),
-        )
-    }))
+    Ok(ranking.map(|it| it.doubting_sheets(rules, doubted)))
 }
 
 impl Lead {

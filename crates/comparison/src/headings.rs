@@ -152,11 +152,8 @@ impl Headings {
             });
         }
         headings.add_meanings(contests.iter().flat_map(|it| it.headings.names.clone()));
-        headings.add(
-            CONTEST_NAMES
-                .into_iter()
-                .map(|name| (key(name), Heading::ContestNames)),
-        );
+        let contest_keys = CONTEST_NAMES.into_iter().map(key);
+        headings.add(contest_keys.map(|key| (key, Heading::ContestNames)));
         Self {
             contests,
             whole: Some(rules.clone()),
@@ -186,15 +183,10 @@ impl Headings {
     fn for_single_count(rules: &Rules) -> Self {
         let mut headings = Self::default();
         let form = rules.form();
-        headings.add(
-            rules
-                .cells()
-                .map(|cell| (key(&cell_name(rules, &cell)), Heading::Cell(cell))),
-        );
-        let room = form
-            .room()
-            .iter()
-            .map(|it| (it, Heading::Cell(Cell::total(it.id))));
+        let cells = rules.cells();
+        headings.add(cells.map(|cell| (key(&cell_name(rules, &cell)), Heading::Cell(cell))));
+        let room = form.room().iter();
+        let room = room.map(|it| (it, Heading::Cell(Cell::total(it.id))));
         let columns = form.columns().iter().map(|it| (it, Heading::Column(it.id)));
         headings.add(room.chain(columns).flat_map(|(column, heading)| {
             column_keys(column).map(move |key| (key, heading.clone()))
@@ -211,15 +203,10 @@ impl Headings {
         let ids = groups().map(|group| (group, key(group.id.as_str())));
         let ids = ids.filter(|(group, id)| !is_shared(group, id));
         headings.add(ids.flat_map(|(group, id)| group_headings(rules, group, &id)));
-        headings.add(
-            LONG_TABLE_HEADINGS
-                .into_iter()
-                .flat_map(|(names, heading)| {
-                    names
-                        .split(", ")
-                        .map(move |name| (key(name), heading.clone()))
-                }),
-        );
+        let long_table_headings = LONG_TABLE_HEADINGS.iter();
+        headings.add(long_table_headings.flat_map(|(names, heading)| {
+            names.split(", ").map(|name| (key(name), heading.clone()))
+        }));
         headings.add(short_names.iter().flat_map(|(group, keys)| {
             keys.iter()
                 .flat_map(move |key| group_headings(rules, group, key))
@@ -314,34 +301,26 @@ impl Headings {
             |heading| matches!(heading, Heading::Column(_)),
         ];
         let two_row_tables = upper_rows.into_iter().filter_map(|is_upper| {
-            let likeness = |cell: &str| {
-                self.find(cell)
-                    .is_some_and(is_upper)
-                    .then_some(Likeness::Exact)
-            };
+            let likeness = |cell: &str| is_upper(self.find(cell)?).then_some(Likeness::Exact);
             Table::read_any(file, sheet, likeness).ok()
         });
         let mut two_row_tables = two_row_tables.map(Table::with_two_header_rows);
-        Ok(two_row_tables
-            .find(|it| self.has_figure_headings(it))
-            .unwrap_or(table))
+        let two_row_table = two_row_tables.find(|it| self.has_figure_headings(it));
+        Ok(two_row_table.unwrap_or(table))
     }
 
     /// Whether the header tells both the candidates and the columns apart.
     fn has_figure_headings(&self, table: &Table) -> bool {
-        table
-            .header()
-            .iter()
-            .filter_map(|name| self.find(name))
-            .any(|heading| {
-                matches!(
-                    heading,
-                    Heading::Cell(Cell { group: Some(_), .. })
-                        | Heading::GroupNames
-                        | Heading::ColumnNames
-                        | Heading::ContestNames
-                )
-            })
+        let mut headings = table.header().iter().filter_map(|name| self.find(name));
+        headings.any(|heading| {
+            matches!(
+                heading,
+                Heading::Cell(Cell { group: Some(_), .. })
+                    | Heading::GroupNames
+                    | Heading::ColumnNames
+                    | Heading::ContestNames
+            )
+        })
     }
 }
 
@@ -376,10 +355,8 @@ fn group_headings(rules: &Rules, group: &Group, name: &str) -> Vec<(String, Head
 fn column_keys(column: &Column) -> impl Iterator<Item = String> {
     let synonyms = SYNONYMS.iter().filter(|(id, _)| *id == column.id.as_str());
     let synonyms = synonyms.flat_map(|(_, names)| names.split(", "));
-    [column.id.as_str(), &column.name]
-        .into_iter()
-        .map(key)
-        .chain(synonyms.map(key))
+    let names = [column.id.as_str(), &column.name].map(key);
+    names.into_iter().chain(synonyms.map(key))
 }
 
 /// `Biden` and `Biden, Joe` for `Joe Biden (I)`, and `ruiz` for the id `01-ruiz`. A number alone is no name.

@@ -76,10 +76,8 @@ impl<'a> Layout<'a> {
         }
         let named = known_columns(table, headings, &precinct_columns);
         let index_of = |heading_kind: Heading| {
-            named
-                .iter()
-                .find(|(_, it)| **it == heading_kind)
-                .map(|(index, _)| *index)
+            let column = named.iter().find(|(_, it)| **it == heading_kind);
+            column.map(|(index, _)| *index)
         };
         let mut layout = Self {
             table,
@@ -97,11 +95,8 @@ impl<'a> Layout<'a> {
             is_export: export.is_some(),
             labels: labels(table),
         };
-        layout.figures = named
-            .iter()
-            .copied()
-            .filter(|(_, it)| layout.can_name_cell(it))
-            .collect();
+        let figures = named.iter().filter(|(_, it)| layout.can_name_cell(it));
+        layout.figures = figures.copied().collect();
         layout.check_figures(rules, &named)?;
         layout.find_other_columns();
         Ok(layout)
@@ -115,12 +110,9 @@ impl<'a> Layout<'a> {
             let mut indexes = other.iter().copied();
             indexes.find(|index| header.get(*index).is_some_and(|name| fits(name)))
         };
-        self.office_column = self
-            .contest_column
-            .or_else(|| find_heading(is_contest_heading));
-        self.district_column = self
-            .contest_column
-            .and_then(|_| find_heading(is_district_heading));
+        let contest_column = self.contest_column;
+        self.office_column = contest_column.or_else(|| find_heading(is_contest_heading));
+        self.district_column = contest_column.and_then(|_| find_heading(is_district_heading));
         if !self.is_export {
             self.splits = Splits::new(self.table, self.other_columns().into_iter());
         }
@@ -139,19 +131,14 @@ impl<'a> Layout<'a> {
         read.extend(self.splits.columns());
         let is_read = |index: usize| self.precinct_columns.uses(index) || read.contains(&index);
         let has_values = |index: usize| self.table.rows().any(|row| !row.cell(index).is_empty());
-        let indexes = 0..self.table.header().len();
-        indexes
-            .filter(|index| !is_read(*index) && has_values(*index))
-            .collect()
+        let unread = (0..self.table.header().len()).filter(|index| !is_read(*index));
+        unread.filter(|index| has_values(*index)).collect()
     }
 
     /// Whether a unit is expected to have several rows, which then repeat the numbers of the room or of a contest.
     pub(super) fn has_several_rows_for_unit(&self) -> bool {
-        let names = self
-            .group_column
-            .or(self.round_column)
-            .or(self.contest_column);
-        names.is_some() || !self.splits.modes.is_empty()
+        let names = [self.group_column, self.round_column, self.contest_column];
+        names.iter().any(Option::is_some) || !self.splits.modes.is_empty()
     }
 
     /// Whether rows supply what this heading lacks to name a cell.
@@ -168,16 +155,12 @@ impl<'a> Layout<'a> {
 
     fn check_figures(&self, rules: &Rules, named: &[(usize, &Heading)]) -> Result<(), String> {
         let lacks_column = |heading: &Heading| {
-            let has_group = matches!(
-                (heading, self.group_column),
-                (Heading::Group(_), _) | (Heading::Figure, Some(_))
-            );
+            let has_group = matches!(heading, Heading::Group(_))
+                || *heading == Heading::Figure && self.group_column.is_some();
             has_group && !self.can_name_cell(heading)
         };
-        let has_only_room = self
-            .figures
-            .iter()
-            .all(|(_, it)| matches!(it, Heading::Cell(cell) if cell.group.is_none()));
+        let is_room = |it: &Heading| matches!(it, Heading::Cell(cell) if cell.group.is_none());
+        let has_only_room = self.figures.iter().all(|(_, it)| is_room(it));
         if has_only_room && let Some((index, _)) = named.iter().find(|(_, it)| lacks_column(it)) {
             let label = self.label(*index);
             return Err(format!(
@@ -197,10 +180,8 @@ impl<'a> Layout<'a> {
     /// Whether a row of one of Tally's own tables has a sum, or a figure that is on no sheet.
     pub(super) fn is_derived(&self, row: Row<'_>) -> bool {
         self.is_export
-            && (!matches!(
-                row.text("level"),
-                "" | "precinct" | "Precinct" | "satellite"
-            ) || !matches!(row.text("basis"), "" | "reported")
+            && (!["", "precinct", "Precinct", "satellite"].contains(&row.text("level"))
+                || !matches!(row.text("basis"), "" | "reported")
                 || row.text("set") == ColumnId::SDE.as_str())
     }
 
@@ -210,9 +191,8 @@ impl<'a> Layout<'a> {
 
     /// The names of the columns by which precincts are found.
     pub fn place_columns(&self) -> Vec<String> {
-        let indexes = PLACE_KINDS
-            .iter()
-            .flat_map(|kind| self.precinct_columns.places(*kind));
+        let kinds = PLACE_KINDS.iter();
+        let indexes = kinds.flat_map(|kind| self.precinct_columns.places(*kind));
         indexes.map(|index| self.label(*index)).collect()
     }
 
@@ -263,10 +243,7 @@ fn guess_places(table: &Table, headings: &Headings, chosen: &[Choice]) -> Result
     let guess = Columns::among(PLACE_KINDS, table, chosen)?;
     let has_figures = |index: &usize| {
         table.header().get(*index).is_some_and(|name| {
-            headings
-                .find(name)
-                .or_else(|| headings.find_in_any_contest(name))
-                .is_some()
+            headings.find(name).is_some() || headings.find_in_any_contest(name).is_some()
         })
     };
     // In a table that is sorted by way of voting, that column has blocks as counties do.
@@ -304,11 +281,7 @@ fn default_column(
 }
 
 fn figures_advice(rules: &Rules) -> String {
-    let ids: Vec<&str> = rules
-        .form()
-        .columns()
-        .iter()
-        .map(|it| it.id.as_str())
-        .collect();
+    let columns = rules.form().columns();
+    let ids: Vec<&str> = columns.iter().map(|it| it.id.as_str()).collect();
     format!("give --figures with one of {}", ids.join(", "))
 }

@@ -93,13 +93,12 @@ impl<'a> Listing<'a> {
 
     /// The text, and how to dispute the differences.
     pub fn text_with_next_step(&self) -> String {
+        let text = self.text();
         if self.parts.iter().all(|it| it.listed_units.is_empty()) {
-            return self.text();
+            return text;
         }
-        format!(
-            "{}\nTo dispute them, add `--dispute REASON --key FILE`. --top and --unit choose precincts.",
-            self.text()
-        )
+        let next_step = "To dispute them, add `--dispute REASON --key FILE`.";
+        format!("{text}\n{next_step} --top and --unit choose precincts.")
     }
 
     /// The summary is last, where it stays on the screen.
@@ -111,10 +110,8 @@ impl<'a> Listing<'a> {
             .chain([self.added_lines(), self.omitted_lines()])
             .chain(self.parts.iter().map(|part| part.summary(&key_columns)))
             .filter(|lines| !lines.is_empty());
-        parts
-            .map(|lines| lines.join("\n"))
-            .collect::<Vec<_>>()
-            .join("\n\n")
+        let paragraphs: Vec<String> = parts.map(|lines| lines.join("\n")).collect();
+        paragraphs.join("\n\n")
     }
 
     fn added_lines(&self) -> Vec<String> {
@@ -137,30 +134,21 @@ impl<'a> Listing<'a> {
             ("not reported", self.units(|it| &it.unreported)),
         ] {
             if !units.is_empty() {
-                let names = units
-                    .iter()
-                    .map(|unit| format!("{} ({})", unit.name, unit.id));
-                lines.push(format!(
-                    "{} {state}: {}",
-                    counted(units.len(), "precinct"),
-                    truncate_list(names, MAX_LISTED).join(", ")
-                ));
+                let names = units.iter().map(|it| format!("{} ({})", it.name, it.id));
+                let names = truncate_list(names, MAX_LISTED).join(", ");
+                let count = counted(units.len(), "precinct");
+                lines.push(format!("{count} {state}: {names}"));
             }
         }
         let columns = self.layout.unread_columns();
         if !columns.is_empty() {
-            lines.push(format!(
-                "{} that no cell of the sheet fits: `{}`",
-                counted(columns.len(), "column"),
-                columns.join("`, `")
-            ));
+            let (count, names) = (counted(columns.len(), "column"), columns.join("`, `"));
+            lines.push(format!("{count} that no cell of the sheet fits: `{names}`"));
         }
         lines.extend(left_out_lines(self.left_out));
         let heading = lines.first().map(|_| "Not compared:".to_owned());
-        heading
-            .into_iter()
-            .chain(lines.iter().map(|line| format!("  {line}")))
-            .collect()
+        let indented = lines.iter().map(|line| format!("  {line}"));
+        heading.into_iter().chain(indented).collect()
     }
 
     /// The units that any comparison has in one of its lists, ascending by id.
@@ -220,10 +208,8 @@ impl<'a> PartListing<'a> {
             let group = cell.group.as_ref().map(GroupId::as_str);
             json!({ "group": group, "column": cell.column.as_str(), "published": head, "claimed": other })
         });
-        let shifts = effect
-            .shifts
-            .iter()
-            .map(|(group, shift)| (group.as_str(), self.shift_text(shift)));
+        let shifts = effect.shifts.iter();
+        let shifts = shifts.map(|(group, shift)| (group.as_str(), self.shift_text(shift)));
         json!({
             "unit": unit.id.as_str(),
             "name": unit.name,
@@ -242,22 +228,12 @@ impl<'a> PartListing<'a> {
         let contest = self.rules().contest().map(|it| format!(": {}", it.name));
         let contest = contest.unwrap_or_default();
         let mut lines = vec![format!("{}, {area} ({}){contest}", unit.name, unit.id)];
-        lines.extend(
-            differing
-                .cells
-                .iter()
-                .map(|Difference { cell, head, other }| {
-                    format!(
-                        "  {}: published {head}, yours {other}",
-                        cell_name(self.rules(), cell)
-                    )
-                }),
-        );
-        lines.push(format!(
-            "  effect on {}: {}",
-            self.measure_name(),
-            self.effect_text(effect)
-        ));
+        for Difference { cell, head, other } in &differing.cells {
+            let name = cell_name(self.rules(), cell);
+            lines.push(format!("  {name}: published {head}, yours {other}"));
+        }
+        let (measure, change) = (self.measure_name(), self.effect_text(effect));
+        lines.push(format!("  effect on {measure}: {change}"));
         lines.extend(effect.delegate_sums.map(|(published, claimed)| {
             format!("  check your row: with it the delegates add up to {claimed}, not {published}")
         }));
@@ -270,12 +246,8 @@ impl<'a> PartListing<'a> {
             let name = known_group.map_or_else(|| group.as_str(), |it| &it.name);
             format!("{name} {}", self.shift_text(shift))
         });
-        let undecided = (effect.undecided > 0).then(|| {
-            format!(
-                "{} left to chance or to the room",
-                counted(effect.undecided, "delegate")
-            )
-        });
+        let undecided = (effect.undecided > 0)
+            .then(|| counted(effect.undecided, "delegate") + " left to chance or to the room");
         let parts: Vec<String> = shifts.chain(undecided).collect();
         if parts.is_empty() {
             "none".to_owned()
@@ -286,44 +258,28 @@ impl<'a> PartListing<'a> {
 
     /// `key_columns` names the columns by which precincts were found.
     fn summary(&self, key_columns: &str) -> Vec<String> {
-        let heading = self
-            .rules()
-            .contest()
-            .map(|it| format!("{} ({})", it.name, it.id));
-        heading
-            .into_iter()
-            .chain(self.summary_lines(key_columns))
-            .collect()
+        let contest = self.rules().contest();
+        let mut lines = Vec::from_iter(contest.map(|it| format!("{} ({})", it.name, it.id)));
+        lines.extend(self.summary_lines(key_columns));
+        lines
     }
 
     fn summary_lines(&self, key_columns: &str) -> Vec<String> {
-        let Comparison {
-            units,
-            cells,
-            differing,
-            ..
-        } = self.comparison;
-        if *units == 0 {
+        let (comparison, differing) = (self.comparison, &self.comparison.differing);
+        if comparison.units == 0 {
             return vec!["Nothing was compared: none of your precincts is published.".to_owned()];
         }
         let figures = |cells: usize, units: usize| {
-            format!(
-                "{} in {}",
-                counted(cells, "figure"),
-                counted(units, "precinct")
-            )
+            let (cells, units) = (counted(cells, "figure"), counted(units, "precinct"));
+            format!("{cells} in {units}")
         };
-        let compared_line = format!(
-            "Compared: {}, found by `{key_columns}`.",
-            figures(*cells, *units)
-        );
+        let compared = figures(comparison.cells, comparison.units);
+        let compared_line = format!("Compared: {compared}, found by `{key_columns}`.");
         if differing.is_empty() {
             return vec![compared_line, "None of them differs.".to_owned()];
         }
-        let different = figures(
-            differing.iter().map(|it| it.cells.len()).sum(),
-            differing.len(),
-        );
+        let differing_cells = differing.iter().map(|it| it.cells.len()).sum();
+        let different = figures(differing_cells, differing.len());
         let top_note = (self.listed_units.len() < differing.len())
             .then(|| format!("; --top lists {}", self.listed_units.len()));
         let [published, claimed] = self.comparison.headlines(self.published);
@@ -343,9 +299,7 @@ impl<'a> PartListing<'a> {
     }
 
     fn amount_text(&self, amount: &Sde) -> String {
-        self.rules()
-            .award()
-            .map_or_else(|| amount.decimal(0), |_| amount.decimal(4))
+        amount.decimal(self.rules().award().map_or(0, |_| 4))
     }
 
     fn measure_name(&self) -> &'static str {
@@ -361,10 +315,8 @@ impl<'a> PartListing<'a> {
 
 /// One line for each cause.
 fn left_out_lines(causes: &[LeftOut]) -> Vec<String> {
-    let causes = causes
-        .iter()
-        .map(|LeftOut { lines, why }| format!("{}: {why}", line_numbers(lines)));
-    truncate_list(causes, MAX_LISTED)
+    let line = |LeftOut { lines, why }: &LeftOut| format!("{}: {why}", line_numbers(lines));
+    truncate_list(causes.iter().map(line), MAX_LISTED)
 }
 
 fn line_numbers(lines: &BTreeSet<u64>) -> String {

@@ -31,18 +31,11 @@ impl Name {
 
     /// The usual short forms, each in small letters and without spaces.
     pub(super) fn short_forms(&self) -> Vec<String> {
-        let Some(Person {
-            given_names,
-            last_name,
-            ..
-        }) = self.0.first()
-        else {
+        let Some(person) = self.0.first() else {
             return Vec::new();
         };
-        let (all_names, first) = (
-            given_names.concat(),
-            given_names.first().map_or("", String::as_str),
-        );
+        let (all_names, last_name) = (person.given_names.concat(), &person.last_name);
+        let first = person.given_names.first().map_or("", String::as_str);
         vec![
             last_name.clone(),
             format!("{all_names}{last_name}"),
@@ -61,9 +54,8 @@ impl Person {
         let name_words = words(after).into_iter().chain(words(before));
         let (mut suffixes, mut given_names): (Vec<String>, Vec<String>) =
             name_words.partition(|word| SUFFIXES.contains(&word.as_str()));
-        let last_name = given_names
-            .pop()
-            .filter(|_| name.contains(char::is_alphabetic))?;
+        let has_letters = name.contains(char::is_alphabetic);
+        let last_name = given_names.pop().filter(|_| has_letters)?;
         Some(Self {
             given_names,
             last_name,

@@ -52,10 +52,8 @@ impl PublishedSheets {
             }
             let groups = row.groups.iter().rev().map(|it| (it.group.as_str(), it));
             let groups: BTreeMap<&str, &GroupResult> = groups.collect();
-            let cells = rules
-                .of_unit(unit)
-                .cells()
-                .map(|cell| figure(row, &groups, &cell).map(|figure| (cell, figure)));
+            let cells = rules.of_unit(unit).cells();
+            let cells = cells.map(|cell| figure(row, &groups, &cell).map(|figure| (cell, figure)));
             let cells = cells.collect::<Option<Vec<_>>>().ok_or_else(mismatch)?;
             sheets.insert(unit.id.clone(), Worksheet::new(cells, Vec::new()));
         }
@@ -63,16 +61,12 @@ impl PublishedSheets {
             let kind = Kind::Satellite {
                 pool: pool.id.clone(),
             };
-            let sites = rows
-                .iter()
-                .filter(|row| units.get(&row.unit).is_some_and(|unit| unit.kind == kind));
-            let attendance_total = sites.clone().find_map(|site| pool_attendance(pool, site))?;
-            Some((
-                pool.id.clone(),
-                sites.fold(attendance_total, |remaining, site| {
-                    remaining.saturating_sub(site.attendees)
-                }),
-            ))
+            let is_site =
+                |row: &&UnitResult| units.get(&row.unit).is_some_and(|it| it.kind == kind);
+            let sites = rows.iter().filter(is_site);
+            let total = sites.clone().find_map(|site| pool_attendance(pool, site))?;
+            let remaining = sites.fold(total, |rest, site| rest.saturating_sub(site.attendees));
+            Some((pool.id.clone(), remaining))
         });
         Ok(Self {
             withheld_attendance: withheld_attendance.collect(),
@@ -99,17 +93,14 @@ impl PublishedSheets {
         let sheets = self.sheets.iter();
         let sheets = sheets.filter_map(|(id, sheet)| Some((id.clone(), sheet.part(contest)?)));
         let withheld = self.withheld.iter().filter(|id| roster.unit(id).is_some());
+        let withdrawn = self.withdrawn.iter();
         Self {
             rules: contest.clone(),
             sheets: sheets.collect(),
             withheld: withheld.cloned().collect(),
             withheld_attendance: self.withheld_attendance.clone(),
             under_review: self.under_review.clone(),
-            withdrawn: self
-                .withdrawn
-                .iter()
-                .filter_map(|id| contest.part_group(id))
-                .collect(),
+            withdrawn: withdrawn.filter_map(|id| contest.part_group(id)).collect(),
             roster,
         }
     }

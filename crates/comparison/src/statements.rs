@@ -104,10 +104,8 @@ impl FigureResolver<'_> {
         };
         let mut parts: BTreeMap<Option<Vec<String>>, Vec<Statement<'_>>> = BTreeMap::new();
         for it in statements {
-            parts
-                .entry(split_value(it.row.cell(column)))
-                .or_default()
-                .push(*it);
+            let name = split_value(it.row.cell(column));
+            parts.entry(name).or_default().push(*it);
         }
         if parts.len() == 1 {
             return self.sum(statements, rest, addends);

@@ -14,10 +14,7 @@ pub fn template(rules: &Rules, roster: &Roster) -> Result<Vec<u8>, csv::Error> {
 
 /// As [`template`], with only the units and cells of one contest. Its headings name the contest.
 pub fn template_of(rules: &Rules, roster: &Roster, contest: &Rules) -> Result<Vec<u8>, csv::Error> {
-    let cells: Vec<Cell> = contest
-        .cells()
-        .map(|cell| contest.whole_cell(&cell))
-        .collect();
+    let cells: Vec<Cell> = contest.cells().map(|it| contest.whole_cell(&it)).collect();
     write_csv(rules, &roster.part(rules, contest), &cells)
 }
 
@@ -42,7 +39,5 @@ fn write_csv(rules: &Rules, roster: &Roster, cells: &[Cell]) -> Result<Vec<u8>, 
         });
         table.write_record(labels.into_iter().chain(figures))?;
     }
-    Ok(table
-        .into_inner()
-        .map_err(csv::IntoInnerError::into_error)?)
+    table.into_inner().map_err(|it| it.into_error().into())
 }
