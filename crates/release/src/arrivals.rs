@@ -16,11 +16,8 @@ pub struct Arrival {
 /// Returns the units in the order of their batches, with the real time between batches. Units of
 /// one batch are sorted by id and a millisecond apart.
 pub fn arrivals(snapshot: &Snapshot) -> Vec<Arrival> {
-    let mut order: Vec<(u64, &UnitId)> = snapshot
-        .units
-        .iter()
-        .map(|(unit, published)| (published.batch.ms(), unit))
-        .collect();
+    let units = snapshot.units.iter();
+    let mut order: Vec<(u64, &UnitId)> = units.map(|(id, it)| (it.batch.ms(), id)).collect();
     order.sort();
     let start = order.first().map_or(0, |(first_ms, _)| *first_ms);
     let arrival = |(position, (batch_ms, unit)): (u64, (u64, &UnitId))| Arrival {

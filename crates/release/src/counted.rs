@@ -9,7 +9,7 @@
 //! The name of a state contains its day, such as `20191020-1940`. The columns of the turnout files determine the form
 //! of the sheet. If a state has no attendance for a precinct, it is the number of votes and rejected ballots.
 
-mod files;
+pub(crate) mod files;
 mod sums;
 mod turnout;
 mod votes;
@@ -84,13 +84,9 @@ impl NightCount {
     pub fn of_file(folder: &Path, file: &Path, office: Option<&str>) -> Result<Self, TableError> {
         let mut states = state_files(folder, "votes-")?;
         // The same state may also be there in another format.
-        states.retain(|state| {
-            state.file_name() == file.file_name() || name_of(state) != name_of(file)
-        });
-        if states
-            .iter()
-            .any(|state| state.file_name() == file.file_name())
-        {
+        let is_file = |state: &Path| state.file_name() == file.file_name();
+        states.retain(|state| is_file(state) || name_of(state) != name_of(file));
+        if states.iter().any(|state| is_file(state)) {
             Self::from_files(folder, &states, office)
         } else {
             Self::from_files(folder, &[file], office)
@@ -103,12 +99,10 @@ impl NightCount {
         office: Option<&str>,
     ) -> Result<Self, TableError> {
         let paths = || paths.iter().map(AsRef::as_ref);
-        let tables: Vec<Table> = paths()
-            .map(|path| Table::read(path, &VOTE_COLUMNS))
-            .collect::<Result<_, _>>()?;
-        let vote_files = paths()
-            .zip(&tables)
-            .map(|(path, table)| VotesFile::read(path, table, office));
+        let tables = paths().map(|path| Table::read(path, &VOTE_COLUMNS));
+        let tables: Vec<Table> = tables.collect::<Result<_, _>>()?;
+        let files = paths().zip(&tables);
+        let vote_files = files.map(|(path, table)| VotesFile::read(path, table, office));
         let mut vote_files: Vec<VotesFile<'_>> = vote_files.collect::<Result<_, _>>()?;
         vote_files.iter_mut().for_each(sums::remove);
         let mut names = PlaceNames {
@@ -157,10 +151,7 @@ impl PlaceNames {
     /// Whether a file belongs to the same vote as those before it: it shares a candidate with them.
     fn is_same_vote(&self, votes: &VotesFile<'_>) -> bool {
         let known: BTreeSet<String> = self.groups.values().map(|name| name_key(name)).collect();
-        let mut candidates = votes
-            .precincts
-            .iter()
-            .flat_map(|precinct| precinct.votes.keys());
+        let mut candidates = votes.precincts.iter().flat_map(|it| it.votes.keys());
         known.is_empty() || candidates.any(|candidate| known.contains(candidate))
     }
 
@@ -169,21 +160,15 @@ impl PlaceNames {
         for listed in &file.precincts {
             let mut votes = BTreeMap::new();
             for (candidate, (row, count)) in &listed.votes {
-                let group = row.parse(
-                    "candidate",
-                    |_| GroupId::parse(&self.make_id(candidate)),
-                    Wrong::NotAName,
-                )?;
-                self.groups
-                    .entry(group.clone())
-                    .or_insert(row.name("candidate")?);
+                let id = GroupId::parse(&self.make_id(candidate));
+                let group = row.parse("candidate", |_| id, Wrong::NotAName)?;
+                let name = row.name("candidate")?;
+                self.groups.entry(group.clone()).or_insert(name);
                 votes.insert(group, *count);
             }
             let (unit, turnout) = (self.add_unit(listed)?, listed.turnout.unwrap_or_default());
-            if precincts
-                .insert(unit.clone(), PrecinctCount { votes, turnout })
-                .is_some()
-            {
+            let count = PrecinctCount { votes, turnout };
+            if precincts.insert(unit.clone(), count).is_some() {
                 return Err(listed.row.wrong("precinct", Wrong::Twice(unit.to_string())));
             }
         }
@@ -196,27 +181,18 @@ impl PlaceNames {
 
     fn add_unit(&mut self, listed: &ListedPrecinct<'_>) -> Result<UnitId, TableError> {
         let row = listed.row;
-        let county = row.parse(
-            "county",
-            |_| CountyId::parse(&self.make_id(&listed.county)),
-            Wrong::NotAName,
-        )?;
+        let county = CountyId::parse(&self.make_id(&listed.county));
+        let county = row.parse("county", |_| county, Wrong::NotAName)?;
         let id = match listed.id() {
             "" => format!("{}-{}", listed.county, listed.name),
             id if self.ids_repeat => format!("{}-{id}", listed.county),
             id => id.to_owned(),
         };
-        let unit = row.parse(
-            "precinct_id",
-            |_| UnitId::parse(&self.make_id(&id)),
-            Wrong::NotAnId,
-        )?;
-        self.counties
-            .entry(county.clone())
-            .or_insert(row.name("county")?);
-        self.precincts
-            .entry(unit.clone())
-            .or_insert((county, row.name("precinct")?));
+        let unit = UnitId::parse(&self.make_id(&id));
+        let unit = row.parse("precinct_id", |_| unit, Wrong::NotAnId)?;
+        let (county_name, name) = (row.name("county")?, row.name("precinct")?);
+        self.counties.entry(county.clone()).or_insert(county_name);
+        self.precincts.entry(unit.clone()).or_insert((county, name));
         Ok(unit)
     }
 
@@ -227,13 +203,9 @@ impl PlaceNames {
         }
         let number = format!("_{}", self.short_ids.len().saturating_add(1));
         let id = self.short_ids.entry(text.to_owned()).or_insert_with(|| {
-            let max_len = TOKEN_MAX.saturating_sub(number.len());
-            name_key(text)
-                .chars()
-                .filter(char::is_ascii)
-                .take(max_len)
-                .chain(number.chars())
-                .collect()
+            let mut start: String = name_key(text).chars().filter(char::is_ascii).collect();
+            start.truncate(TOKEN_MAX.saturating_sub(number.len()));
+            start + &number
         });
         id.clone()
     }
@@ -268,14 +240,11 @@ impl PlaceNames {
             Unit { id, kind, name }
         });
         let roster = Roster::new(counties, units).map_err(build_error)?;
+        let sheet = |(unit, count): (UnitId, PrecinctCount)| (unit, count.sheet(&rules));
         let sheets = |state: ParsedState| State {
             name: state.name,
             warnings: state.warnings,
-            sheets: state
-                .precincts
-                .iter()
-                .map(|(unit, precinct)| (unit.clone(), precinct.sheet(&rules)))
-                .collect(),
+            sheets: state.precincts.into_iter().map(sheet).collect(),
         };
         Ok(NightCount {
             states: states.into_iter().map(sheets).collect(),
@@ -289,10 +258,8 @@ impl PlaceNames {
 impl PrecinctCount {
     fn sheet(&self, rules: &Rules) -> Worksheet {
         let votes: u64 = self.votes.values().sum();
-        let Turnout {
-            attended, rejected, ..
-        } = self.turnout;
-        let rejected = rejected.unwrap_or_default();
+        let rejected = self.turnout.rejected.unwrap_or_default();
+        let attended = self.turnout.attended;
         let attended = attended.unwrap_or_else(|| votes.saturating_add(rejected));
         let number = |cell: &Cell| match (&cell.group, cell.column.as_str()) {
             (Some(group), _) => self.votes.get(group).copied().unwrap_or_default(),
@@ -325,10 +292,8 @@ fn rules(
             "must votes + rejected = attended\n",
         ),
     };
-    let groups = groups
-        .iter()
-        .map(|(id, name)| format!("group {id} {name}\n"));
-    let groups: String = groups.collect();
+    let line = |(id, name): (&GroupId, &String)| format!("group {id} {name}\n");
+    let groups: String = groups.iter().map(line).collect();
     let header = "precinct-tally/rules/v1\ntitle A night that was counted before\n";
     let text = format!("{header}{room}column votes Votes\nresult votes\n{checks}{groups}");
     Rules::parse(&text).map_err(|error| build_error(error.to_string()))

@@ -134,13 +134,8 @@ fn unit(
     let kind = match row.text("kind") {
         "precinct" => precinct(row, counties)?,
         "satellite_in_state" => {
-            let district = row.text("congressional_district");
-            satellite(
-                row,
-                rules,
-                "congressional_district",
-                &format!("CD{district}"),
-            )?
+            let field = "congressional_district";
+            satellite(row, rules, field, &format!("CD{}", row.text(field)))?
         }
         "satellite_out_of_state" => satellite(row, rules, "kind", "OOS")?,
         other => return Err(row.wrong("kind", Wrong::UnknownKind(other.to_owned()))),

@@ -35,9 +35,8 @@ pub(crate) fn attendance(
 /// The number by which most sites' figures were divided. If several numbers explain as many sites, it is
 /// the one nearest to the counted heads.
 fn best_attendance(rules: &Rules, pool: &Pool, sites: &[&Published]) -> u64 {
-    let head_count = sites
-        .iter()
-        .fold(0, |sum: u64, site| sum.saturating_add(site.counted().get()));
+    let head_counts = sites.iter().map(|site| site.counted().get());
+    let head_count = head_counts.fold(0, u64::saturating_add);
     // Attendance and first alignment differ by a few percent. The search covers 20 percent in both
     // directions.
     let radius = head_count / 5;

@@ -2,6 +2,7 @@
 
 use caucus::{People, PublishedFigure, PublishedRow, RoundedSde};
 use spreadsheet::{Wrong, has_exponent};
+use text::is_digits;
 
 use crate::stamp::Stamp;
 
@@ -51,7 +52,6 @@ pub(crate) fn parse_sde(text: &str) -> Result<RoundedSde, Wrong> {
     let expanded = text::without_exponent(text);
     RoundedSde::parse(expanded.as_deref().unwrap_or(text)).ok_or_else(|| {
         let whole = text.split('.').next().unwrap_or_default();
-        let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
         if text.strip_prefix('-').and_then(RoundedSde::parse).is_some() {
             Wrong::Negative(owned_text())
         } else if has_exponent(text) && expanded.is_none() {

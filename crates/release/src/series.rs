@@ -86,10 +86,10 @@ fn cells_after(before: &CellsByUnit, snapshot: &Snapshot) -> CellsByUnit {
             Equivalents::Absent => before.get(id),
         };
         let cells = PublishedCells {
-            cells: earlier.map_or_else(
-                || published.cells.clone(),
-                |earlier| with_equivalents(&published.cells, &earlier.cells),
-            ),
+            cells: match earlier {
+                Some(earlier) => with_equivalents(&published.cells, &earlier.cells),
+                None => published.cells.clone(),
+            },
             equivalents: earlier.map_or(snapshot.equivalents, |earlier| earlier.equivalents),
         };
         (id.clone(), cells)

@@ -40,11 +40,8 @@ impl Sheets {
             match snapshot.equivalents {
                 Equivalents::Published => sheets.add(rules, roster, unit, published),
                 Equivalents::Absent => {
-                    let sheet = worksheet(
-                        published,
-                        published.counted(),
-                        nearest_delegates(None, published),
-                    );
+                    let delegates = nearest_delegates(None, published);
+                    let sheet = worksheet(published, published.counted(), delegates);
                     sheets.units.insert(id.clone(), sheet);
                 }
             }
@@ -81,22 +78,18 @@ struct InferredReport {
 }
 
 fn infer_precinct(county: &County, published: &Published) -> InferredReport {
-    let attendees = published.counted();
-    match published_precinct(county, &published.cells) {
-        Ok(delegates) => InferredReport {
-            attendees,
-            delegates,
-            finding: None,
-        },
+    let (delegates, finding) = match published_precinct(county, &published.cells) {
+        Ok(delegates) => (delegates, None),
         Err(finding) => {
             let (state, convention) = county.ratio();
             let worth = DelegateWorth::new([state, 1], [convention, 1]);
-            InferredReport {
-                attendees,
-                delegates: nearest_delegates(worth, published),
-                finding: Some(finding),
-            }
+            (nearest_delegates(worth, published), Some(finding))
         }
+    };
+    InferredReport {
+        attendees: published.counted(),
+        delegates,
+        finding,
     }
 }
 
@@ -144,12 +137,8 @@ fn worksheet(published: &Published, attendees: People, reported: Reported) -> Wo
     let cells = || published.cells.iter();
     let alignments = Alignments {
         attendees,
-        first: cells()
-            .map(|(group, cell)| (group.clone(), cell.first))
-            .collect(),
-        last: cells()
-            .map(|(group, cell)| (group.clone(), cell.last))
-            .collect(),
+        first: cells().map(|(id, it)| (id.clone(), it.first)).collect(),
+        last: cells().map(|(id, it)| (id.clone(), it.last)).collect(),
         reported,
         ties: Vec::new(),
     };

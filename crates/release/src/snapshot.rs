@@ -7,7 +7,9 @@ use caucus::{
     GroupId, MAX_WRITTEN, People, PublishedFigure, PublishedRow, RoundedSde, Rules, UnitId,
 };
 use spreadsheet::{Row, SkippedLines, Table, TableError, Wrong};
+use text::is_digits;
 
+use crate::counted::files::name_of;
 use crate::places::{Places, UnitLabel};
 use crate::published::{Published, parse_sde};
 
@@ -95,14 +97,10 @@ impl Snapshot {
                 return Err(last_row.wrong("candidate", wrong));
             }
         }
-        let units = units.into_iter();
+        let units = units.into_iter().map(|(id, (figures, _))| (id, figures));
         Ok(Self {
-            name: path
-                .file_stem()
-                .map_or_else(String::new, |stem| stem.to_string_lossy().into_owned()),
-            units: units
-                .map(|(unit, (published, _))| (unit, published))
-                .collect(),
+            name: name_of(path),
+            units: units.collect(),
             equivalents,
             skipped: table.skipped,
         })
@@ -137,10 +135,9 @@ fn find_unit<'a>(
 /// Whether a field matches the listed one. Spreadsheets remove the leading zeros of a code such as
 /// `02`. This is accepted, because the id already identifies the unit.
 fn matches_listed(actual: &str, listed: &str) -> bool {
-    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     let without_zeros = |text: &str| text.trim_start_matches('0').to_owned();
     actual == listed
-        || is_number(actual) && is_number(listed) && without_zeros(actual) == without_zeros(listed)
+        || is_digits(actual) && is_digits(listed) && without_zeros(actual) == without_zeros(listed)
 }
 
 /// Finds a candidate's group, by the group's id in upper or lower case, or by its name in the rules.
@@ -189,9 +186,7 @@ fn cell(
 }
 
 fn attendance_mismatch(here: Option<People>, before: &Published) -> Wrong {
-    let to_text = |attendees: Option<People>| {
-        attendees.map_or_else(String::new, |attendees| attendees.to_string())
-    };
+    let to_text = |people: Option<People>| people.map_or_else(String::new, |it| it.to_string());
     Wrong::OtherAttendance {
         here: to_text(here),
         before: to_text(before.attendees),

@@ -75,9 +75,8 @@ pub(super) fn reproduction(
         let alignments = Alignments::of(rules, sheet);
         let is_nonzero = |total| total > People::ZERO;
         let has_both = is_nonzero(alignments.first.total()) && is_nonzero(alignments.last.total());
-        match unit.kind {
-            Kind::Precinct { .. } if has_both => {}
-            Kind::Precinct { .. } | Kind::Satellite { .. } => continue,
+        if !has_both || !matches!(unit.kind, Kind::Precinct { .. }) {
+            continue;
         }
         let codes = codes_by_unit.get(id).map_or(&[][..], Vec::as_slice);
         let is_reproduced = permitted(rules, unit, sheet, &alignments.reported)

@@ -68,20 +68,14 @@ type FindingsByCode = BTreeMap<FindingCode, Vec<PlacedFinding>>;
 impl SnapshotChecks<'_> {
     /// The findings by code, with an entry for every code.
     pub(super) fn all_findings(self) -> FindingsByCode {
-        let mut by_code: FindingsByCode = FindingCode::ALL
-            .into_iter()
-            .map(|code| (code, Vec::new()))
-            .collect();
+        let mut by_code = FindingsByCode::from(FindingCode::ALL.map(|code| (code, Vec::new())));
         for (id, worksheet) in &self.sheets.units {
             for finding in self.sheet_findings(id, worksheet) {
                 self.add_finding(&mut by_code, id, finding);
             }
         }
         self.add_duplicates(&mut by_code);
-        for (id, finding) in &self.sheets.findings {
-            self.add_finding(&mut by_code, id, finding.clone());
-        }
-        for (id, finding) in self.series.changed() {
+        for (id, finding) in self.sheets.findings.iter().chain(self.series.changed()) {
             self.add_finding(&mut by_code, id, finding.clone());
         }
         self.add_pool_findings(&mut by_code);
@@ -93,10 +87,8 @@ impl SnapshotChecks<'_> {
 
     /// The checks that this release cannot answer, with the reason.
     pub(super) fn unanswerable(self) -> BTreeMap<FindingCode, &'static str> {
-        let mut unanswerable: BTreeMap<FindingCode, &'static str> = EVENT_CHECKS
-            .into_iter()
-            .map(|code| (code, "a release does not show the events of the night"))
-            .collect();
+        let reason = "a release does not show the events of the night";
+        let mut unanswerable = BTreeMap::from(EVENT_CHECKS.map(|code| (code, reason)));
         let has_attendance = |published: &Published| published.attendees.is_some();
         if !self.snapshot.units.values().any(has_attendance) {
             let reason = "no attendance was published";
@@ -143,15 +135,9 @@ impl SnapshotChecks<'_> {
         let mut rows: BTreeMap<(String, Option<ColumnId>), Vec<UnitId>> = BTreeMap::new();
         for (id, worksheet) in &self.sheets.units {
             let Prints { all, columns } = Prints::of(self.rules, worksheet);
-            let columns = columns
-                .into_iter()
-                .map(|(column, fingerprint)| (fingerprint, Some(column)));
-            for fingerprint in all
-                .map(|fingerprint| (fingerprint, None))
-                .into_iter()
-                .chain(columns)
-            {
-                rows.entry(fingerprint).or_default().push(id.clone());
+            let of_columns = columns.into_iter().map(|(id, print)| (print, Some(id)));
+            for key in all.map(|print| (print, None)).into_iter().chain(of_columns) {
+                rows.entry(key).or_default().push(id.clone());
             }
         }
         for ((_, column), units) in rows.into_iter().filter(|(_, units)| units.len() > 1) {

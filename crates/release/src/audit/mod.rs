@@ -99,10 +99,7 @@ impl Population {
 
     /// Whether it counts this subject.
     const fn includes(self, subject: &Subject) -> bool {
-        match (self, subject) {
-            (Self::Precincts, Subject::Satellite(_)) => false,
-            (Self::Precincts | Self::Units, _) => true,
-        }
+        !matches!((self, subject), (Self::Precincts, Subject::Satellite(_)))
     }
 }
 
@@ -157,11 +154,7 @@ impl Audit {
     pub fn count(&self, code: FindingCode) -> u64 {
         let population = Population::of(code);
         let placed = self.findings.get(&code).into_iter().flatten();
-        count(
-            placed
-                .filter(|placed| population.includes(&placed.subject))
-                .count(),
-        )
+        count(placed.filter(|it| population.includes(&it.subject)).count())
     }
 
     /// How many satellites trip a check that the published analysis counts only by precinct.

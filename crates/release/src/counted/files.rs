@@ -19,7 +19,7 @@ pub(super) fn state_files(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, T
     Ok(paths.into_iter().map(|(_, path)| path).collect())
 }
 
-pub(super) fn name_of(file: &Path) -> String {
+pub(crate) fn name_of(file: &Path) -> String {
     let name = file.file_stem().unwrap_or_default();
     name.to_string_lossy().into_owned()
 }
@@ -37,18 +37,13 @@ pub(super) fn turnout_of<'a>(votes: &str, turnouts: &'a [PathBuf]) -> Option<&'a
     let state =
         |name: &str| -> BTreeSet<String> { name.split('-').skip(1).map(str::to_owned).collect() };
     let votes_state = Some(state(votes)).filter(|_| votes.starts_with("votes-"))?;
-    let exact_match = turnouts
-        .iter()
-        .find(|file| state(&name_of(file)) == votes_state);
+    let is_exact = |file: &&PathBuf| state(&name_of(file)) == votes_state;
     let mut near_matches = turnouts.iter().filter(|file| {
         let name = name_of(file);
         let other = state(&name);
         day_of(&name) == day_of(votes)
             && (other.is_subset(&votes_state) || votes_state.is_subset(&other))
     });
-    exact_match.or_else(|| {
-        near_matches
-            .next()
-            .filter(|_| near_matches.next().is_none())
-    })
+    let only_near_match = || near_matches.next().filter(|_| near_matches.count() == 0);
+    turnouts.iter().find(is_exact).or_else(only_near_match)
 }

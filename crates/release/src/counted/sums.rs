@@ -36,34 +36,25 @@ pub(super) fn remove(file: &mut VotesFile<'_>) {
         sum_lines.extend(sums.map(|(_, (row, _))| row.line()));
     }
     file.precincts.retain(|precinct| !precinct.votes.is_empty());
-    for county in file
-        .precincts
-        .chunk_by_mut(|one, next| one.county == next.county)
-    {
+    for county in file.precincts.chunk_by_mut(|a, b| a.county == b.county) {
         clear_sum(county, &mut sum_lines, &mut doubtful_lines);
     }
     file.precincts.retain(|precinct| !precinct.votes.is_empty());
     clear_sum(&mut file.precincts, &mut sum_lines, &mut doubtful_lines);
     file.precincts.retain(|precinct| !precinct.votes.is_empty());
     doubtful_lines.dedup();
-    file.warnings
-        .extend(warning(&file.name, sum_lines, "left out as totals"));
+    let (name, warnings) = (&file.name, &mut file.warnings);
+    warnings.extend(warning(name, sum_lines, "left out as totals"));
     let message = "counted as a precinct, but its votes equal those of the others together; delete its rows if they are totals";
-    file.warnings
-        .extend(warning(&file.name, doubtful_lines, message));
+    warnings.extend(warning(name, doubtful_lines, message));
 }
 
 /// Whether county, id or name call a row a sum.
 pub(super) fn has_sum_label(row: Row<'_>) -> bool {
     let county = words(row.text("county"));
-    let is_label = |field| {
-        is_sum_label(&words(row.text(field)), |word| {
-            county.iter().any(|county_word| county_word == word)
-        })
-    };
-    ["county", "precinct_id", "precinct"]
-        .into_iter()
-        .any(is_label)
+    let is_county_word = |word: &str| county.iter().any(|it| it == word);
+    let is_label = |field| is_sum_label(&words(row.text(field)), is_county_word);
+    is_label("county") || is_label("precinct_id") || is_label("precinct")
 }
 
 /// Empties the precinct that has half of each candidate's votes in an area, unless that may be chance.
@@ -78,37 +69,23 @@ fn clear_sum(
         *total = total.saturating_add(*votes);
     }
     totals.retain(|_, total| *total > 0);
-    let precinct_count = area
-        .iter()
-        .filter(|it| it.votes.values().any(|(_, votes)| *votes > 0))
-        .count();
+    let has_votes = |it: &&ListedPrecinct<'_>| it.votes.values().any(|(_, votes)| *votes > 0);
+    let precinct_count = area.iter().filter(has_votes).count();
     let is_half = |precinct: &&mut ListedPrecinct<'_>| {
         let doubled = |candidate| precinct.votes.get(candidate)?.1.checked_mul(2);
-        precinct_count > 1
-            && totals
-                .iter()
-                .all(|(candidate, total)| doubled(candidate) == Some(*total))
+        precinct_count > 1 && totals.iter().all(|(name, sum)| doubled(name) == Some(*sum))
     };
-    let Some(sum) = area
-        .iter_mut()
-        .filter(is_half)
-        .max_by_key(|it| is_named_as_area(it))
-    else {
+    let halves = area.iter_mut().filter(is_half);
+    let Some(sum) = halves.max_by_key(|it| is_named_as_area(it)) else {
         return;
     };
-    let votes = sum
-        .votes
-        .values()
-        .map(|(_, votes)| *votes)
-        .fold(0, u64::saturating_add);
+    let votes = sum.votes.values().map(|(_, votes)| *votes);
+    let votes = votes.fold(0, u64::saturating_add);
     if is_named_as_area(sum)
         || votes >= MIN_VOTES && precinct_count >= MIN_PRECINCTS && totals.len() > 1
     {
-        sum_lines.extend(
-            std::mem::take(&mut sum.votes)
-                .values()
-                .map(|(row, _)| row.line()),
-        );
+        sum_lines.extend(sum.votes.values().map(|(row, _)| row.line()));
+        sum.votes.clear();
     } else if precinct_count > 2 {
         doubtful_lines.push(sum.row.line());
     }
@@ -116,8 +93,6 @@ fn clear_sum(
 
 fn is_named_as_area(precinct: &ListedPrecinct<'_>) -> bool {
     let name = precinct.name.as_str();
-    matches!(
-        name,
-        "" | "all" | "all-precincts" | "countywide" | "statewide"
-    ) || name.ends_with("-county")
+    ["", "all", "all-precincts", "countywide", "statewide"].contains(&name)
+        || name.ends_with("-county")
 }

@@ -16,10 +16,8 @@ pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableErr
     let index = Index::new(&votes.precincts);
     let (mut unmatched, mut sum_lines) = (Vec::new(), Vec::new());
     for row in table.rows() {
-        match index
-            .find(row, &votes.precincts)
-            .and_then(|position| votes.precincts.get_mut(position))
-        {
+        let position = index.find(row, &votes.precincts);
+        match position.and_then(|position| votes.precincts.get_mut(position)) {
             Some(precinct) if precinct.turnout.is_some() => {
                 return Err(row.wrong("", Wrong::Twice(precinct.row.text("precinct").to_owned())));
             }
@@ -28,10 +26,9 @@ pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableErr
             None => unmatched.push(row.line()),
         }
     }
-    let unchecked = votes
-        .precincts
-        .iter()
-        .filter(|it| it.turnout.and_then(|turnout| turnout.attended).is_none());
+    let precincts = votes.precincts.iter();
+    let unchecked =
+        precincts.filter(|it| it.turnout.and_then(|turnout| turnout.attended).is_none());
     let unchecked = unchecked.map(|precinct| precinct.row.line()).collect();
     let no_match_text = format!(
         "not used, because no single precinct of `{}` has this county, id and name",
@@ -40,16 +37,11 @@ pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableErr
     let unchecked_text = format!(
         "not checked against turnout, because `{name}` has no `attended` or `voters` for the precinct"
     );
-    votes.warnings.extend(table.warnings());
-    votes
-        .warnings
-        .extend(warning(&name, sum_lines, "left out as totals"));
-    votes
-        .warnings
-        .extend(warning(&name, unmatched, &no_match_text));
-    votes
-        .warnings
-        .extend(warning(&votes.name, unchecked, &unchecked_text));
+    let warnings = &mut votes.warnings;
+    warnings.extend(table.warnings());
+    warnings.extend(warning(&name, sum_lines, "left out as totals"));
+    warnings.extend(warning(&name, unmatched, &no_match_text));
+    warnings.extend(warning(&votes.name, unchecked, &unchecked_text));
     Ok(())
 }
 
@@ -94,10 +86,8 @@ impl Index {
             for county in [precinct.county.as_str(), ""] {
                 let name = Reference::Name(precinct.name.clone());
                 for reference in [Reference::id(precinct.id()), name, Reference::WholeCounty] {
-                    positions
-                        .entry((county.to_owned(), reference))
-                        .or_default()
-                        .push(position);
+                    let key = (county.to_owned(), reference);
+                    positions.entry(key).or_default().push(position);
                 }
             }
         }
@@ -107,10 +97,8 @@ impl Index {
 
     fn find(&self, row: Row<'_>, precincts: &[ListedPrecinct<'_>]) -> Option<usize> {
         let (id, name) = (row.text("precinct_id"), name_key(row.text("precinct")));
-        let lookup = |reference| {
-            self.positions
-                .get(&(name_key(row.text("county")), reference))
-        };
+        let county = name_key(row.text("county"));
+        let lookup = |reference| self.positions.get(&(county.clone(), reference));
         let name_matches = lookup(Reference::Name(name.clone()));
         let positions = match (id, name.as_str()) {
             ("", "") => lookup(Reference::WholeCounty),
@@ -120,14 +108,11 @@ impl Index {
         let is_exact = |position: &usize| {
             !id.is_empty() && precincts.get(*position).is_some_and(|it| it.id() == id)
         };
-        let mut positions = positions
-            .iter()
-            .copied()
-            .filter(|position| positions.len() == 1 || is_exact(position));
-        let position = positions.next().filter(|_| positions.next().is_none())?;
+        let is_only = positions.len() == 1;
+        let mut positions = positions.iter().filter(|it| is_only || is_exact(it));
+        let position = *positions.next().filter(|_| positions.next().is_none())?;
         // The id of one precinct with the name of another one fits neither.
-        name_matches
-            .is_none_or(|name_matches| name_matches.contains(&position))
-            .then_some(position)
+        let fits_name = name_matches.is_none_or(|it| it.contains(&position));
+        fits_name.then_some(position)
     }
 }

@@ -62,11 +62,8 @@ impl<'a> VotesFile<'a> {
                     turnout: None,
                 });
             let candidate = row.text("candidate");
-            if precinct
-                .votes
-                .insert(name_key(candidate), (row, row.count("votes")?))
-                .is_some()
-            {
+            let votes = (row, row.count("votes")?);
+            if precinct.votes.insert(name_key(candidate), votes).is_some() {
                 return Err(row.wrong("candidate", Wrong::GroupTwice(candidate.to_owned())));
             }
         }
@@ -98,11 +95,8 @@ fn rows_of_office<'a>(
     table: &'a Table,
     office: Option<&str>,
 ) -> Result<Vec<Row<'a>>, TableError> {
-    let offices: BTreeSet<&str> = table
-        .rows()
-        .map(|row| row.text("office"))
-        .filter(|it| !it.is_empty())
-        .collect();
+    let mut offices: BTreeSet<&str> = table.rows().map(|row| row.text("office")).collect();
+    offices.remove("");
     let rows: Vec<Row<'a>> = match office.map(name_key) {
         _ if offices.is_empty() => return Ok(table.rows().collect()),
         None if offices.len() == 1 => table.rows().collect(),
