@@ -89,10 +89,8 @@ impl Chairs<'_> {
         pace: &Pace,
     ) -> impl Stream<Item = Result<PlayedStep<'p>, Error>> {
         let due = stream::iter(steps).then(async |step| {
-            let wait = step
-                .at
-                .saturating_sub(pace.elapsed)
-                .saturating_sub(self.clock.monotonic());
+            let due_at = step.at.saturating_sub(pace.elapsed);
+            let wait = due_at.saturating_sub(self.clock.monotonic());
             if !wait.is_zero() {
                 self.clock.sleep(wait).await;
             }
@@ -189,12 +187,10 @@ impl Chairs<'_> {
     /// Sends a request to headquarters. The nodes recognise one that is sent again.
     async fn send_request(&self, step: Step<'_>) -> Result<Answer, Error> {
         let pictures = self.album.read(step.unit)?;
+        let describe = |picture: &Vec<u8>| MailedImage::of(JPEG, picture);
         let wish = match step.action {
             Action::Photograph => Wish::Photo {
-                images: pictures
-                    .iter()
-                    .map(|picture| MailedImage::of(JPEG, picture))
-                    .collect(),
+                images: pictures.iter().map(describe).collect(),
             },
             Action::Call(player) => Wish::Call {
                 phone: player.phone.clone(),
@@ -204,13 +200,8 @@ impl Chairs<'_> {
                 return Ok(Answer::Done);
             }
         };
-        let signed = request(
-            self.client.election(),
-            step.unit,
-            wish,
-            self.clock.unix(),
-            &self.keys_of(step.unit)?.a,
-        )?;
+        let (now, key) = (self.clock.unix(), &self.keys_of(step.unit)?.a);
+        let signed = request(self.client.election(), step.unit, wish, now, key)?;
         let attempt = async || {
             self.desks.ask(None, &signed).await?;
             for picture in &pictures {

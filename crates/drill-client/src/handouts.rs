@@ -57,17 +57,11 @@ impl Handouts<'_> {
     pub fn write(&self) -> Result<(), FolderError> {
         const FOOTER: &str = "Do not show this to headquarters. All figures are for practice.";
         let drill = self.drill;
-        drill.print(
-            LEADER,
-            &document(FOOTER, [self.timetable(), self.answers()].concat()),
-        )?;
-        let mut calls: Vec<_> = drill
-            .saved
-            .plan
-            .units
-            .iter()
-            .filter_map(|entry| Some((entry.player.as_ref()?, entry)))
-            .collect();
+        let blocks = [self.timetable(), self.answers()].concat();
+        drill.print(LEADER, &document(FOOTER, blocks))?;
+        let units = drill.saved.plan.units.iter();
+        let calls = units.filter_map(|entry| Some((entry.player.as_ref()?, entry)));
+        let mut calls: Vec<_> = calls.collect();
         if calls.is_empty() {
             return Ok(());
         }
@@ -118,18 +112,10 @@ impl Handouts<'_> {
             row(&format_clock(plan.length()), &format!("Run: {}\nRead the score aloud. Let headquarters finish, and score again.", drill.command("score"))),
         ]);
         let mistake_rows = Mistake::ALL.into_iter().filter_map(|kind| {
-            let planted = plan
-                .units
-                .iter()
-                .filter(|entry| entry.mistake == Some(kind))
-                .count();
-            (planted > 0).then(|| {
-                [
-                    words::task(Task::Planted(kind)).to_owned(),
-                    planted.to_string(),
-                    words::remedy(kind).to_owned(),
-                ]
-            })
+            let units = plan.units.iter();
+            let planted = units.filter(|entry| entry.mistake == Some(kind)).count();
+            let (task, remedy) = (words::task(Task::Planted(kind)), words::remedy(kind));
+            (planted > 0).then(|| [task.to_owned(), planted.to_string(), remedy.to_owned()])
         });
         vec![
             Block::Title(format!("Timetable of the drill: {}", self.rules.title())),
@@ -165,13 +151,9 @@ impl Handouts<'_> {
         if rows.is_empty() {
             return Vec::new();
         }
-        vec![
-            Block::Title("The answers".to_owned()),
-            text_table(
-                [("Time", 1), ("Precinct", 4), ("Id", 3), ("Mistake", 3)],
-                rows,
-            ),
-        ]
+        let columns = [("Time", 1), ("Precinct", 4), ("Id", 3), ("Mistake", 3)];
+        let table = text_table(columns, rows);
+        vec![Block::Title("The answers".to_owned()), table]
     }
 
     fn callers_page(&self, player: &Player, entry: &UnitPlan) -> Vec<Block> {
@@ -201,10 +183,8 @@ impl Handouts<'_> {
             ),
         ];
         blocks.extend((1..).zip(codes).map(|(number, code)| {
-            Block::Heading(format!(
-                "Telephone code {number}: {}",
-                pdf::in_threes(&code.to_string())
-            ))
+            let code = pdf::in_threes(&code.to_string());
+            Block::Heading(format!("Telephone code {number}: {code}"))
         }));
         blocks.extend(figure_blocks(self.rules.of_unit(&entry.unit), &entry.paper));
         blocks
@@ -229,23 +209,17 @@ fn figure_blocks(rules: &Rules, paper: &Worksheet) -> Vec<Block> {
 }
 
 fn candidate_table(part: &Rules, paper: &Worksheet) -> Block {
-    let form = part.form();
-    let columns = form
-        .columns()
-        .iter()
-        .map(|column| Column::Numbers(column.name.clone()));
+    let columns = part.form().columns();
     let rows = part.groups().iter().map(|group| {
         let row = part.whole_group(&group.id);
-        let numbers = form
-            .columns()
-            .iter()
-            .map(|column| paper.number(column.id, Some(&row)).to_string());
+        let number = |column: &caucus::Column| paper.number(column.id, Some(&row)).to_string();
+        let numbers = columns.iter().map(number);
         std::iter::once(group.name.clone()).chain(numbers).collect()
     });
     // An empty column keeps one or two figures close to their name.
-    let filler = (form.columns().len() < 3).then(|| Column::Text(String::new(), 4));
+    let filler = (columns.len() < 3).then(|| Column::Text(String::new(), 4));
     let columns = std::iter::once(Column::Text("Candidate".to_owned(), 2))
-        .chain(columns)
+        .chain(columns.iter().map(|it| Column::Numbers(it.name.clone())))
         .chain(filler)
         .collect();
     Block::Table {
@@ -259,13 +233,8 @@ fn chairs_list(calls: &[(&Player, &UnitPlan)]) -> Result<Vec<u8>, csv::Error> {
     let mut table = csv::Writer::from_writer(Vec::new());
     table.write_record(["id", "chair", "phone"])?;
     for (player, entry) in calls {
-        table.write_record([
-            entry.unit.id.as_str(),
-            &format!("Drill: {}", player.name),
-            &player.phone,
-        ])?;
+        let chair = format!("Drill: {}", player.name);
+        table.write_record([entry.unit.id.as_str(), &chair, &player.phone])?;
     }
-    table
-        .into_inner()
-        .map_err(|error| error.into_error().into())
+    table.into_inner().map_err(|it| it.into_error().into())
 }

@@ -39,12 +39,8 @@ pub struct Album(pub BTreeMap<UnitId, Vec<PathBuf>>);
 
 impl Album {
     pub(crate) fn read(&self, unit: &UnitId) -> io::Result<Vec<Vec<u8>>> {
-        self.0
-            .get(unit)
-            .into_iter()
-            .flatten()
-            .map(std::fs::read)
-            .collect()
+        let files = self.0.get(unit).into_iter().flatten();
+        files.map(std::fs::read).collect()
     }
 
     /// The lines by which a report names them, so that reviewers see them at once.
@@ -70,9 +66,7 @@ pub fn photograph(
     blot: Option<&Cell>,
     degrees: i16,
 ) -> io::Result<Vec<Vec<u8>>> {
-    let area = unit
-        .map(|unit| unit.kind.area())
-        .filter(|area| *area != WHOLE.0);
+    let area = unit.map(|it| it.kind.area()).filter(|it| *it != WHOLE.0);
     let sheet = ReportingSheet {
         unit,
         county: area.and_then(|area| election.latest().roster().county(&area.parse().ok()?)),
@@ -83,20 +77,14 @@ pub fn photograph(
     let printed = pdf::sheets(Paper::Letter, election, &[sheet]).map_err(io::Error::other)?;
     let header = format!("P6\n{} {}\n255\n", PAGE_PX.0, PAGE_PX.1);
     let pages = (1..=printed.pages).map(|number| {
-        let page = run_poppler(
-            "pdftoppm",
-            &["-f", &number.to_string(), "-r", "100", "-"],
-            &printed.pdf,
-        )?;
+        let arguments = ["-f", &number.to_string(), "-r", "100", "-"];
+        let page = run_poppler("pdftoppm", &arguments, &printed.pdf)?;
         let pixels = page.strip_prefix(header.as_bytes());
         let pixels = pixels
             .ok_or_else(|| io::Error::other("`pdftoppm` has drawn a page of another size"))?;
+        let scene = table_scene(pixels, degrees);
         // Unlike `pdftoppm`, this program smooths a picture that it turns.
-        run_poppler(
-            "pdftocairo",
-            &["-jpeg", "-r", "72", "-", "-"],
-            &table_scene(pixels, degrees),
-        )
+        run_poppler("pdftocairo", &["-jpeg", "-r", "72", "-", "-"], &scene)
     });
     pages.collect()
 }
@@ -112,10 +100,8 @@ fn run_poppler(program: &str, arguments: &[&str], pdf: &[u8]) -> io::Result<Vec<
         .output()?;
     if !output.status.success() {
         let stderr = String::from_utf8_lossy(&output.stderr);
-        return Err(io::Error::other(format!(
-            "`{program}` has failed: {}",
-            stderr.trim()
-        )));
+        let what = format!("`{program}` has failed: {}", stderr.trim());
+        return Err(io::Error::other(what));
     }
     Ok(output.stdout)
 }

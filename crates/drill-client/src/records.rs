@@ -23,13 +23,11 @@ pub fn read_records(view: &View<'_, impl Tables>) -> Result<Option<Records>, Fau
     let mut units = BTreeMap::new();
     for unit in roster.units() {
         let is_published = view.released(&unit.id)? == Some(Release::Released);
-        units.insert(
-            unit.id.clone(),
-            UnitRecord {
-                is_published,
-                versions: Vec::new(),
-            },
-        );
+        let record = UnitRecord {
+            is_published,
+            versions: Vec::new(),
+        };
+        units.insert(unit.id.clone(), record);
     }
     for leaf in view.changes(LeafIndex::new(0), usize::MAX)? {
         for change in leaf.units {
@@ -61,10 +59,8 @@ pub(crate) fn reported_by_others(
     seed: u64,
     steps: &[Step<'_>],
 ) -> Result<BTreeSet<UnitId>, Fault> {
-    let own_ids: BTreeSet<_> = steps
-        .iter()
-        .map(|step| SubmissionId::from_bytes(id_source(seed, *step).id()))
-        .collect();
+    let own_id = |step: &Step<'_>| SubmissionId::from_bytes(id_source(seed, *step).id());
+    let own_ids: BTreeSet<_> = steps.iter().map(own_id).collect();
     let mut units = BTreeSet::new();
     for index in from..view.tree_size()?.get() {
         let entry = view.leaf(LeafIndex::new(index))?.unwrap_or_default();

@@ -88,10 +88,8 @@ impl Drill {
         document: &Statement,
     ) -> Result<(), FolderError> {
         let pdf = document.to_pdf(self.saved.paper);
-        self.write(
-            name,
-            &pdf.map_err(|error| FolderError::Document(name, error))?,
-        )
+        let pdf = pdf.map_err(|error| FolderError::Document(name, error))?;
+        self.write(name, &pdf)
     }
 
     /// Draws the plan's photographs, and notes their files. `progress` hears how many units have theirs.
@@ -104,17 +102,12 @@ impl Drill {
             let Some(Photograph { degrees, .. }) = unit_plan.photograph else {
                 continue;
             };
-            let pages = photograph(
-                election,
-                Some(&unit_plan.unit),
-                &unit_plan.paper,
-                unit_plan.blot(),
-                degrees,
-            );
+            let (unit, paper) = (&unit_plan.unit, &unit_plan.paper);
+            let pages = photograph(election, Some(unit), paper, unit_plan.blot(), degrees);
             for (number, page) in (1..).zip(pages.map_err(FolderError::Photograph)?) {
-                let name = format!("photographs/{}.{number}.jpg", unit_plan.unit.id);
+                let name = format!("photographs/{}.{number}.jpg", unit.id);
                 self.write(&name, &page)?;
-                let names = self.saved.photographs.entry(unit_plan.unit.id.to_string());
+                let names = self.saved.photographs.entry(unit.id.to_string());
                 names.or_default().push(name);
             }
             progress(self.saved.photographs.len());
@@ -167,12 +160,9 @@ impl Drill {
     /// What has happened so far. It is empty before the first run.
     pub fn journal(&self) -> Result<Journal, FolderError> {
         let lines = self.complete_lines()?;
-        let entries: Result<_, _> = serde_json::Deserializer::from_slice(&lines)
-            .into_iter()
-            .collect();
-        entries
-            .map(Journal)
-            .map_err(unreadable(&self.folder.join(JOURNAL_FILE)))
+        let entries = serde_json::Deserializer::from_slice(&lines).into_iter();
+        let journal = entries.collect::<Result<_, _>>().map(Journal);
+        journal.map_err(unreadable(&self.folder.join(JOURNAL_FILE)))
     }
 
     /// Continues the journal and the drill's clock.
@@ -205,16 +195,12 @@ impl Drill {
     /// The end of the caucuses in UTC for `tally headquarters chairs`. If the drill runs from now on, silent chairs
     /// become late when the last report has come.
     pub fn caucuses_end(&self) -> Result<String, FolderError> {
-        let remaining = self
-            .saved
-            .plan
-            .last_arrival()
-            .saturating_sub(self.journal()?.elapsed());
+        let last_arrival = self.saved.plan.last_arrival();
+        let remaining = last_arrival.saturating_sub(self.journal()?.elapsed());
         let end = (SystemClock::start().unix().get() + remaining.as_secs())
             .saturating_sub(LATE_AFTER.as_secs());
-        Ok(timestamp(UnixSeconds::new(end))
-            .strftime("%Y-%m-%dT%H:%M:%S")
-            .to_string())
+        let end = timestamp(UnixSeconds::new(end));
+        Ok(end.strftime("%Y-%m-%dT%H:%M:%S").to_string())
     }
 }
 

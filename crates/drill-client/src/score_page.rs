@@ -52,17 +52,13 @@ impl ScorePage<'_> {
     ) -> String {
         let misses = self.score.misses.iter().map(|miss| {
             let [unit_label, kind, state] = self.miss_cells(miss);
-            format!(
-                "{unit_label}: {kind}. {state}\n    tally trace {}\n",
-                miss.unit
-            )
+            let id = &miss.unit;
+            format!("{unit_label}: {kind}. {state}\n    tally trace {id}\n")
         });
         let mut lines = Vec::new();
         if !self.score.misses.is_empty() {
-            lines.push(format!(
-                "Wrong or missing\n\n{}",
-                misses.collect::<Vec<_>>().concat()
-            ));
+            let misses: String = misses.collect();
+            lines.push(format!("Wrong or missing\n\n{misses}"));
         }
         lines.extend([self.title(), self.scope_text()]);
         for (heading, sentences) in [self.system_text(), self.headquarters_text()] {
@@ -91,44 +87,28 @@ impl ScorePage<'_> {
             Block::Paragraph(format!("{} {intro}", self.scope_text())),
         ];
         for (heading, sentences) in [self.system_text(), self.headquarters_text()] {
-            blocks.extend([
-                Block::Heading(heading),
-                Block::Paragraph(sentences.join(" ")),
-            ]);
+            blocks.push(Block::Heading(heading));
+            blocks.push(Block::Paragraph(sentences.join(" ")));
         }
         if !self.score.kinds.is_empty() {
             let [first, numbers @ ..] = HEADER.map(str::to_owned);
             let columns = std::iter::once(Column::Text(first, 2))
                 .chain(numbers.map(Column::Numbers))
                 .collect();
-            blocks.extend([
-                Block::Table {
-                    columns,
-                    rows: self.rows(),
-                },
-                Block::Paragraph(LEGEND.to_owned()),
-            ]);
+            let rows = self.rows();
+            blocks.push(Block::Table { columns, rows });
+            blocks.push(Block::Paragraph(LEGEND.to_owned()));
         }
-        let misses = self
-            .score
-            .misses
-            .iter()
-            .take(max_misses)
-            .map(|miss| self.miss_cells(miss));
-        blocks.push(text_table(
-            [("Wrong or missing", 3), ("What happened", 3), ("State", 6)],
-            misses,
-        ));
-        if self.score.misses.len() > max_misses {
-            blocks.push(Block::Paragraph(format!(
-                "The drill's leader has the list of all {}.",
-                self.score.misses.len()
-            )));
+        let misses = &self.score.misses;
+        let rows = misses.iter().take(max_misses).map(|it| self.miss_cells(it));
+        let columns = [("Wrong or missing", 3), ("What happened", 3), ("State", 6)];
+        blocks.push(text_table(columns, rows));
+        if misses.len() > max_misses {
+            let remark = format!("The drill's leader has the list of all {}.", misses.len());
+            blocks.push(Block::Paragraph(remark));
         }
-        document(
-            "A drill does not test real phones, their networks or handwriting.",
-            blocks,
-        )
+        let footer = "A drill does not test real phones, their networks or handwriting.";
+        document(footer, blocks)
     }
 
     fn title(&self) -> String {
@@ -137,14 +117,9 @@ impl ScorePage<'_> {
         } else {
             self.score.headquarters
         };
-        format!(
-            "Drill of {}: {}",
-            counted(
-                self.drill.saved.plan.units.len() - self.score.left_out,
-                "precinct"
-            ),
-            verdict(overall)
-        )
+        let scored = self.drill.saved.plan.units.len() - self.score.left_out;
+        let precincts = counted(scored, "precinct");
+        format!("Drill of {precincts}: {}", verdict(overall))
     }
 
     fn scope_text(&self) -> String {
@@ -172,9 +147,7 @@ impl ScorePage<'_> {
     }
 
     fn system_text(&self) -> (String, Vec<String>) {
-        let Score {
-            receipts, outages, ..
-        } = self.score;
+        let (receipts, outages) = (&self.score.receipts, &self.score.outages);
         let total = receipts.verified + receipts.problems.len();
         let mut sentences = vec![format!(
             "Receipts of reports and second entries: {} of {total} are valid and in the log.",
@@ -190,10 +163,8 @@ impl ScorePage<'_> {
         sentences.extend(self.faults());
         sentences.push(self.totals_text());
         if !outages.is_empty() {
-            sentences.push(format!(
-                "Outage: {}.",
-                first_few(&outages.iter().map(outage_text).collect::<Vec<_>>())
-            ));
+            let outages: Vec<String> = outages.iter().map(outage_text).collect();
+            sentences.push(format!("Outage: {}.", first_few(&outages)));
         }
         if !outages.iter().any(|outage| outage.was_leader) {
             sentences
@@ -205,42 +176,24 @@ impl ScorePage<'_> {
         } else {
             " (totals not checked)"
         };
-        (
-            format!("The system: {}{caveat}", verdict(self.score.system)),
-            sentences,
-        )
+        let heading = format!("The system: {}{caveat}", verdict(self.score.system));
+        (heading, sentences)
     }
 
     fn faults(&self) -> Vec<String> {
-        let Score {
-            receipts,
-            refused,
-            unflagged_contradictions: unflagged,
-            ..
-        } = self.score;
-        let mut sentences = Vec::new();
-        let refused = refused.iter().filter_map(|it| {
-            Some(format!(
-                "the {} of {} was refused: {}",
-                it.action,
-                it.unit,
-                it.refusal.as_ref()?
-            ))
+        let receipts = &self.score.receipts;
+        let refused = self.score.refused.iter().filter_map(|it| {
+            let (action, unit, why) = (&it.action, &it.unit, it.refusal.as_ref()?);
+            Some(format!("the {action} of {unit} was refused: {why}"))
         });
-        let unflagged = unflagged
-            .iter()
-            .map(|unit| format!("{unit} broke the rules and was not flagged"));
-        let faults = [
-            receipts.problems.clone(),
-            refused.collect(),
-            unflagged.collect(),
-        ];
-        sentences.extend(
-            faults
-                .iter()
-                .filter(|faults| !faults.is_empty())
-                .map(|faults| format!("FAULT: {}.", first_few(faults))),
-        );
+        let unflagged = self.score.unflagged_contradictions.iter();
+        let unflagged = unflagged.map(|unit| format!("{unit} broke the rules and was not flagged"));
+        let mut sentences = Vec::new();
+        for faults in [&receipts.problems, &refused.collect(), &unflagged.collect()] {
+            if !faults.is_empty() {
+                sentences.push(format!("FAULT: {}.", first_few(faults)));
+            }
+        }
         if receipts.verified == 0 && !receipts.problems.is_empty() {
             sentences
                 .push("If the rehearsal was reset after this drill, that is the cause.".to_owned());
@@ -267,16 +220,11 @@ impl ScorePage<'_> {
 
     fn headquarters_text(&self) -> (String, Vec<String>) {
         let Score { units, misses, .. } = self.score;
-        let missing = misses
-            .iter()
-            .filter(|miss| miss.state == MissState::Missing)
-            .count();
+        let is_missing = |miss: &&Miss| miss.state == MissState::Missing;
+        let missing = misses.iter().filter(is_missing).count();
+        let (right, wrong) = (units - misses.len(), misses.len() - missing);
         let mut sentences = vec![
-            format!(
-                "Precincts: {} right, {} wrong, {missing} missing.",
-                units - misses.len(),
-                misses.len() - missing
-            ),
+            format!("Precincts: {right} right, {wrong} wrong, {missing} missing."),
             self.leaders_text(),
         ];
         sentences.extend(self.score.delegates.iter().map(|it| {
@@ -287,51 +235,29 @@ impl ScorePage<'_> {
                 format!("{name}, by the reports: {current} By the true sheets: {on_paper}")
             }
         }));
-        let remarks = [
-            (
-                "Flagged without a planted mistake",
-                self.score.flagged_without_mistake,
-            ),
-            (
-                "Right, but still under review",
-                self.score.right_but_under_review,
-            ),
-        ];
-        sentences.extend(
-            remarks
-                .iter()
-                .filter(|(_, count)| *count > 0)
-                .map(|(label, count)| format!("{label}: {count}.")),
-        );
-        (
-            format!("Headquarters: {}", verdict(self.score.headquarters)),
-            sentences,
-        )
+        if let count @ 1.. = self.score.flagged_without_mistake {
+            sentences.push(format!("Flagged without a planted mistake: {count}."));
+        }
+        if let count @ 1.. = self.score.right_but_under_review {
+            sentences.push(format!("Right, but still under review: {count}."));
+        }
+        let heading = format!("Headquarters: {}", verdict(self.score.headquarters));
+        (heading, sentences)
     }
 
     /// With contests, it names only those whose leader is wrong.
     fn leaders_text(&self) -> String {
-        let Score {
-            true_leaders,
-            current_leaders,
-            contests,
-            ..
-        } = self.score;
+        let (score, contests) = (self.score, &self.score.contests);
         if contests.is_empty() {
-            return format!(
-                "In these precincts {}.",
-                compare_leaders(current_leaders, true_leaders)
-            );
+            let leaders = compare_leaders(&score.current_leaders, &score.true_leaders);
+            return format!("In these precincts {leaders}.");
         }
         let wrong = contests
             .iter()
             .filter(|it| it.true_leaders != it.current_leaders);
         let wrong = wrong.map(|it| {
-            format!(
-                "{}: {}",
-                it.contest_name,
-                compare_leaders(&it.current_leaders, &it.true_leaders)
-            )
+            let leaders = compare_leaders(&it.current_leaders, &it.true_leaders);
+            format!("{}: {leaders}", it.contest_name)
         });
         let wrong: Vec<String> = wrong.collect();
         if wrong.is_empty() {
@@ -373,20 +299,14 @@ impl ScorePage<'_> {
             MissState::Missing => "No figures count yet",
             MissState::UnderReview => "Still under review",
         };
-        let example = miss
-            .cells
-            .split_first()
-            .map(|((cell, actual, paper), rest)| {
-                let more = if rest.is_empty() {
-                    String::new()
-                } else {
-                    format!("; {}", counted(rest.len(), "more wrong figure"))
-                };
-                format!(
-                    " ({}: {actual} instead of {paper}{more})",
-                    cell_name(rules, cell)
-                )
-            });
+        let example = miss.cells.first().map(|(cell, actual, paper)| {
+            let more = match miss.cells.len() - 1 {
+                0 => String::new(),
+                count => format!("; {}", counted(count, "more wrong figure")),
+            };
+            let name = cell_name(rules, cell);
+            format!(" ({name}: {actual} instead of {paper}{more})")
+        });
         [
             unit.map_or_else(|| miss.name.clone(), |unit| unit_label(roster, unit)),
             miss.kind
@@ -406,14 +326,11 @@ const fn verdict(verdict: Verdict) -> &'static str {
 }
 
 fn compare_leaders(current: &[String], on_paper: &[String]) -> String {
+    let lead = lead_text(current);
     if current == on_paper {
-        format!("{}, as on the true sheets", lead_text(current))
+        format!("{lead}, as on the true sheets")
     } else {
-        format!(
-            "{}, but on the true sheets {}",
-            lead_text(current),
-            lead_text(on_paper)
-        )
+        format!("{lead}, but on the true sheets {}", lead_text(on_paper))
     }
 }
 

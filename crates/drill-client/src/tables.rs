@@ -23,16 +23,11 @@ pub type TrueSheets = BTreeMap<UnitId, Worksheet>;
 pub fn players(table: &Table, columns: &Columns) -> Vec<Result<Player, String>> {
     let player = |row: Row<'_>| {
         let phone = columns.text(row, Phone);
-        let name_column = [Chair, Name]
-            .into_iter()
-            .find_map(|kind| columns.place(kind));
+        let name_column = columns.place(Chair).or_else(|| columns.place(Name));
         let column =
             name_column.or_else(|| (0..table.header().len()).find(|column| !columns.uses(*column)));
-        let name = format!(
-            "{} {}",
-            column.map_or("", |column| row.cell(column)),
-            columns.text(row, Surname)
-        );
+        let first_name = column.map_or("", |column| row.cell(column));
+        let name = format!("{first_name} {}", columns.text(row, Surname));
         let name = name.split_whitespace().collect::<Vec<_>>().join(" ");
         if name.is_empty()
             || phone.is_empty()
@@ -89,27 +84,13 @@ pub fn true_sheets(
     rules: &Rules,
     roster: &Roster,
 ) -> Result<(TrueSheets, Vec<String>), String> {
-    let layout = Layout::of(
-        table,
-        headings,
-        rules,
-        &Choices {
-            places: Vec::new(),
-            figures: None,
-        },
-    )?;
+    let layout = Layout::of(table, headings, rules, &Choices::default())?;
     let counts = Counts::read(&layout, roster);
-    let columns = layout
-        .unread_columns()
-        .into_iter()
-        .map(|name| format!("the column `{name}` is not read"));
+    let columns = layout.unread_columns().into_iter();
+    let columns = columns.map(|name| format!("the column `{name}` is not read"));
     let lines = counts.left_out.iter().filter_map(|it| {
-        Some(format!(
-            "line {}, and {} like it: {}",
-            it.lines.first()?,
-            it.lines.len() - 1,
-            it.why
-        ))
+        let (first, more) = (it.lines.first()?, it.lines.len() - 1);
+        Some(format!("line {first}, and {more} like it: {}", it.why))
     });
     let problems = columns.chain(lines).collect();
     let sheets = counts.units.into_iter().filter_map(|(id, cells)| {

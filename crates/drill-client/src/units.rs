@@ -31,10 +31,8 @@ pub fn playable_units(
             Some(keys) if are_in_force(view, &keys)? => {
                 let mut codes = Vec::new();
                 for code in keys.vouchers {
-                    if view
-                        .voucher(&id, &code)?
-                        .is_some_and(|it| it.used_by.is_none())
-                    {
+                    let voucher = view.voucher(&id, &code)?;
+                    if voucher.is_some_and(|it| it.used_by.is_none()) {
                         codes.push(code);
                     }
                 }

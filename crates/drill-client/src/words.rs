@@ -14,9 +14,8 @@ pub fn format_clock(time: Duration) -> String {
 
 /// A unit's name with that of its county, because many precincts share a name.
 pub(crate) fn unit_label(roster: &Roster, unit: &Unit) -> String {
-    let county = roster
-        .counties()
-        .find(|county| county.id.as_str() == unit.kind.area());
+    let mut counties = roster.counties();
+    let county = counties.find(|county| county.id.as_str() == unit.kind.area());
     match county.filter(|county| county.id.as_str() != WHOLE.0) {
         Some(county) => format!("{}, {}", unit.name, county.name),
         None => unit.name.clone(),

@@ -24,12 +24,8 @@ pub(crate) mod sheet {
     use serde::{Deserialize as _, Deserializer, Serializer};
 
     pub(crate) fn serialize<S: Serializer>(sheet: &Worksheet, ser: S) -> Result<S::Ok, S::Error> {
-        ser.collect_map(
-            sheet
-                .cells()
-                .iter()
-                .map(|(cell, number)| (cell.to_string(), number)),
-        )
+        let cells = sheet.cells().iter();
+        ser.collect_map(cells.map(|(cell, number)| (cell.to_string(), number)))
     }
 
     pub(crate) fn deserialize<'de, D: Deserializer<'de>>(de: D) -> Result<Worksheet, D::Error> {

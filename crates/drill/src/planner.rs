@@ -136,10 +136,8 @@ fn schedule(random: &mut Random, plan: &mut Plan) {
         };
     }
     // The first report comes at once, so that people see that the drill has begun.
-    let reports = plan
-        .units
-        .iter_mut()
-        .filter(|unit| matches!(unit.channel, Channel::Page { .. }));
+    let units = plan.units.iter_mut();
+    let reports = units.filter(|unit| matches!(unit.channel, Channel::Page { .. }));
     if let Some(first) = reports.min_by_key(|unit| unit.at_ms) {
         first.at_ms = 0;
     }
@@ -189,18 +187,13 @@ impl<'a> DraftPlan<'a> {
 
     /// Plants the mistake with this index in [`Mistake::ALL`], or the next kind that fits a unit. Silence always fits.
     fn plant(&mut self, index: usize) {
-        for mistake in Mistake::ALL
-            .into_iter()
-            .cycle()
-            .skip(index)
-            .take(Mistake::ALL.len())
-        {
+        let kinds = Mistake::ALL.into_iter().cycle().skip(index);
+        for mistake in kinds.take(Mistake::ALL.len()) {
             if self.unfit_kinds.contains(&mistake) {
                 continue;
             }
-            let fitting = (0..self.free.len())
-                .rev()
-                .find_map(|slot| Some((slot, self.channel(mistake, slot)?)));
+            let mut slots = (0..self.free.len()).rev();
+            let fitting = slots.find_map(|slot| Some((slot, self.channel(mistake, slot)?)));
             if let Some((slot, channel)) = fitting {
                 let (_, sheet) = self.free.remove(slot);
                 return self.add(sheet, channel, Some(mistake));
@@ -230,9 +223,9 @@ impl<'a> DraftPlan<'a> {
                 .find(|figures| figures != paper)?,
             Mistake::WrongPrecinct => {
                 let mut next = self.sheets.iter().skip(index + 1);
-                next.find(|(other, _)| other.sheet() == unit.sheet())?
-                    .1
-                    .clone()
+                let (_, neighbours_paper) =
+                    next.find(|(other, _)| other.sheet() == unit.sheet())?;
+                neighbours_paper.clone()
             }
         };
         let second_entry = mistake.needs_review() && (!can_photograph || self.random.chance(500));
@@ -260,17 +253,13 @@ impl<'a> DraftPlan<'a> {
             slip(&mut self.random, rules, unit, &mut slipped);
         }
         let enlarge = |(cell, number): &(Cell, u64)| {
-            paper
-                .clone()
-                .with([(cell.clone(), number.saturating_mul(100))])
+            let enlarged = (cell.clone(), number.saturating_mul(100));
+            paper.clone().with([enlarged])
         };
         let mut candidates = std::iter::once(slipped).chain(cells.iter().map(enlarge));
         candidates.find(|sheet| {
-            first_error(unit, rules, sheet).is_some()
-                && sheet
-                    .cells()
-                    .iter()
-                    .all(|(_, number)| *number <= MAX_WRITTEN)
+            let mut numbers = sheet.cells().iter().map(|(_, number)| *number);
+            first_error(unit, rules, sheet).is_some() && numbers.all(|it| it <= MAX_WRITTEN)
         })
     }
 
@@ -283,10 +272,8 @@ impl<'a> DraftPlan<'a> {
         let has_photograph = channel == Channel::Photograph
             || self.planner.can_photograph && mistake.is_some_and(Mistake::needs_review);
         // A third of the sheets lie sideways.
-        let angle = self
-            .random
-            .pick(&[0, -3, 6, -9, 94, 263])
-            .filter(|_| has_photograph);
+        let angle = self.random.pick(&[0, -3, 6, -9, 94, 263]);
+        let angle = angle.filter(|_| has_photograph);
         self.units.push(UnitPlan {
             unit: unit.clone(),
             paper: paper.clone(),

@@ -53,52 +53,39 @@ impl Plan {
         let mut steps = Vec::new();
         for entry in &self.units {
             let (unit, start) = (&entry.unit.id, Duration::from_millis(entry.at_ms));
-            steps.extend(
-                self.actions(entry)
-                    .into_iter()
-                    .map(|(delay, action)| (start + delay, unit, action)),
-            );
+            for (delay, action) in self.actions(entry) {
+                steps.push((start + delay, unit, action));
+            }
         }
         steps.sort_by_key(|(at, ..)| *at);
-        steps
-            .into_iter()
-            .enumerate()
-            .map(|(number, (at, unit, action))| Step {
-                number,
-                at,
-                unit,
-                action,
-            })
-            .collect()
+        let step = |(number, (at, unit, action))| Step {
+            number,
+            at,
+            unit,
+            action,
+        };
+        steps.into_iter().enumerate().map(step).collect()
     }
 
     /// A unit's actions, each with its delay. In an hour's drill, a secretary takes 2 minutes and a correction 15.
     fn actions<'p>(&self, entry: &'p UnitPlan) -> Vec<(Duration, Action<'p>)> {
         let mut actions = Vec::new();
+        let at_once = |action| (Duration::ZERO, action);
         match &entry.channel {
             Channel::Page {
-                typed: figures,
+                typed,
                 second_entry,
             } => {
-                actions.push((Duration::ZERO, Action::Report(figures)));
-                actions.extend(
-                    second_entry.then(|| (self.length() / 30, Action::SecondEntry(&entry.paper))),
-                );
+                actions.push(at_once(Action::Report(typed)));
+                if *second_entry {
+                    actions.push((self.length() / 30, Action::SecondEntry(&entry.paper)));
+                }
             }
-            Channel::Call => actions.extend(
-                entry
-                    .player
-                    .as_ref()
-                    .map(|player| (Duration::ZERO, Action::Call(player))),
-            ),
-            Channel::Nothing => actions.push((Duration::ZERO, Action::Silence)),
+            Channel::Call => actions.extend(entry.player.as_ref().map(Action::Call).map(at_once)),
+            Channel::Nothing => actions.push(at_once(Action::Silence)),
             Channel::Photograph => {}
         }
-        actions.extend(
-            entry
-                .photograph
-                .map(|_| (Duration::ZERO, Action::Photograph)),
-        );
+        actions.extend(entry.photograph.map(|_| at_once(Action::Photograph)));
         if entry.mistake == Some(Mistake::Correction) {
             actions.push((self.length() / 4, Action::Report(&entry.paper)));
         }

@@ -49,12 +49,11 @@ pub(super) fn leaders(
     let ranking = ranking(records, rules, sheets);
     let seated = ranking.iter().flat_map(Ranking::seated);
     let name = |line: &Line| {
-        let remark = if line.seat == Seat::Short {
-            " (not enough)"
+        if line.seat == Seat::Short {
+            format!("{} (not enough)", line.name)
         } else {
-            ""
-        };
-        format!("{}{remark}", line.name)
+            line.name.clone()
+        }
     };
     seated.map(name).collect()
 }
@@ -78,11 +77,8 @@ impl ContestDelegates {
     ) -> Vec<Self> {
         let parts = records.rules.parts().filter(|it| it.delegation().is_some());
         let describe = |part, sheets| {
-            with_full_stops(
-                ranking(records, part, sheets)
-                    .iter()
-                    .flat_map(|it| it.words_of_delegates(true)),
-            )
+            let ranking = ranking(records, part, sheets);
+            with_full_stops(ranking.iter().flat_map(|it| it.words_of_delegates(true)))
         };
         let contests = parts.map(|part| Self {
             name: part

@@ -110,28 +110,21 @@ impl Score {
         receipts: ReceiptsCheck,
         totals: Option<TotalsCheck>,
     ) -> Self {
-        let (done, left_out, units) = (
-            journal.steps(),
-            journal.left_out(),
-            played_units(plan, journal, records),
-        );
+        let (done, left_out) = (journal.steps(), journal.left_out());
+        let units = played_units(plan, journal, records);
         let results = || done.values().map(|(_, step)| *step);
         let waits = || results().filter_map(|step| step.leaf.map(|_| step.took_ms));
         let count = |predicate: fn(&PlayedUnit<'_>) -> bool| {
             units.iter().filter(|unit| predicate(unit)).count()
         };
-        let papers: Vec<_> = units
-            .iter()
-            .map(|it| (&it.plan.unit, &it.plan.paper))
-            .collect();
-        let reports: Vec<_> = units
-            .iter()
-            .filter_map(|it| Some((&it.plan.unit, it.record.current()?)))
-            .collect();
-        let to_play = plan
-            .steps()
-            .into_iter()
-            .filter(|step| !left_out.contains(step.unit.as_str()));
+        let (mut papers, mut reports) = (Vec::new(), Vec::new());
+        for PlayedUnit { plan, record, .. } in &units {
+            papers.push((&plan.unit, &plan.paper));
+            reports.extend(record.current().map(|sheet| (&plan.unit, sheet)));
+        }
+        let mut to_come = plan.steps();
+        to_come.retain(|it| !left_out.contains(it.unit.as_str()) && !done.contains_key(&it.number));
+        let refused = results().filter(|step| step.refusal.is_some());
         let ids = plan.units.iter().map(|it| &it.unit.id);
         let unflagged = units.iter().filter(|unit| unit.escaped_review());
         let first_contest = records.rules.parts().next().unwrap_or(&records.rules);
@@ -142,16 +135,11 @@ impl Score {
             left_out: ids
                 .filter(|id| left_out.contains(id.as_str()) || !records.units.contains_key(id))
                 .count(),
-            steps_to_come: to_play
-                .filter(|step| !done.contains_key(&step.number))
-                .count(),
+            steps_to_come: to_come.len(),
             receipts,
             receipt_p99_ms: percentile(waits().collect(), 99),
             receipt_longest_ms: waits().max(),
-            refused: results()
-                .filter(|step| step.refusal.is_some())
-                .cloned()
-                .collect(),
+            refused: refused.cloned().collect(),
             outages: journal.outages(),
             unflagged_contradictions: unflagged.map(|it| it.plan.unit.id.to_string()).collect(),
             totals,
@@ -181,10 +169,7 @@ impl Score {
         let is_right = self.receipts.problems.is_empty()
             && self.refused.is_empty()
             && self.unflagged_contradictions.is_empty()
-            && self
-                .totals
-                .iter()
-                .all(|totals| totals.differences.is_empty());
+            && self.totals.iter().all(|it| it.differences.is_empty());
         if !is_right {
             self.system = Verdict::Failed;
         }
@@ -198,9 +183,8 @@ fn played_units<'a>(
 ) -> Vec<PlayedUnit<'a>> {
     let mut first_steps = BTreeMap::new();
     for (time, step) in journal.steps().into_values() {
-        first_steps
-            .entry(step.unit.as_str())
-            .or_insert((time, step.leaf));
+        let unit = step.unit.as_str();
+        first_steps.entry(unit).or_insert((time, step.leaf));
     }
     let units = plan.units.iter().filter_map(|it| {
         let (started_at, report) = *first_steps.get(it.unit.id.as_str())?;
@@ -215,10 +199,8 @@ fn played_units<'a>(
 }
 
 fn by_task(units: &[PlayedUnit<'_>]) -> Vec<TaskScore> {
-    let tasks = Mistake::ALL
-        .map(Task::Planted)
-        .into_iter()
-        .chain([Task::Call, Task::Photograph]);
+    let planted = Mistake::ALL.map(Task::Planted).into_iter();
+    let tasks = planted.chain([Task::Call, Task::Photograph]);
     let scores = tasks.map(|kind| {
         let matching = || units.iter().filter(|unit| unit.task() == Some(kind));
         let repairs: Vec<u64> = matching().filter_map(PlayedUnit::repair_seconds).collect();
@@ -237,7 +219,6 @@ fn by_task(units: &[PlayedUnit<'_>]) -> Vec<TaskScore> {
 /// The smallest value that this share of the values does not exceed.
 fn percentile(mut values: Vec<u64>, percent: usize) -> Option<u64> {
     values.sort_unstable();
-    values
-        .get((values.len() * percent).div_ceil(100).checked_sub(1)?)
-        .copied()
+    let index = (values.len() * percent).div_ceil(100).checked_sub(1)?;
+    values.get(index).copied()
 }

@@ -69,10 +69,7 @@ impl TotalsCheck {
 fn sum_reports(records: &Records, part: &Rules) -> (usize, Sums) {
     let (mut reports, mut sums) = (0, Sums::new());
     for unit in records.roster.units() {
-        let record = records
-            .units
-            .get(&unit.id)
-            .filter(|record| record.is_published);
+        let record = records.units.get(&unit.id).filter(|it| it.is_published);
         let Some(sheet) = record.and_then(|record| record.current()) else {
             continue;
         };
@@ -104,29 +101,18 @@ fn sum_reports(records: &Records, part: &Rules) -> (usize, Sums) {
 fn compare(mut sums: Sums, export: &[u8]) -> Result<Vec<String>, csv::Error> {
     let mut differences = Vec::new();
     for row in csv::Reader::from_reader(export).into_deserialize() {
-        let ExportRow {
-            level,
-            place,
-            basis,
-            group,
-            set,
-            figure,
-        } = row?;
-        if basis != "reported"
-            || set == "sde"
-            || !["state", "county", "pool"].contains(&level.as_str())
-        {
+        let mut row: ExportRow = row?;
+        let is_area = ["state", "county", "pool"].contains(&row.level.as_str());
+        if row.basis != "reported" || row.set == "sde" || !is_area {
             continue;
         }
-        let place = if level == "state" {
-            String::new()
-        } else {
-            place
-        };
-        let key = [level, place, group, set];
+        if row.level == "state" {
+            row.place.clear();
+        }
+        let key = [row.level, row.place, row.group, row.set];
         let sum = sums.remove(&key).unwrap_or_default();
-        if figure != sum.to_string() {
-            differences.push(describe(&key, &figure, sum));
+        if row.figure != sum.to_string() {
+            differences.push(describe(&key, &row.figure, sum));
         }
     }
     let absent = sums.iter().filter(|(_, sum)| **sum > 0);
@@ -135,13 +121,8 @@ fn compare(mut sums: Sums, export: &[u8]) -> Result<Vec<String>, csv::Error> {
 }
 
 fn describe(key: &[String; 4], exported: &str, sum: u128) -> String {
-    let words: Vec<&str> = key
-        .iter()
-        .map(String::as_str)
-        .filter(|word| !word.is_empty())
-        .collect();
-    format!(
-        "{}: the export has {exported}, the reports add up to {sum}",
-        words.join(" ")
-    )
+    let mut words = key.to_vec();
+    words.retain(|word| !word.is_empty());
+    let name = words.join(" ");
+    format!("{name}: the export has {exported}, the reports add up to {sum}")
 }

@@ -61,14 +61,12 @@ pub(super) struct PlayedUnit<'a> {
 
 impl PlayedUnit<'_> {
     pub(super) fn task(&self) -> Option<Task> {
-        self.plan
-            .mistake
-            .map(Task::Planted)
-            .or(match self.plan.channel {
-                Channel::Call => Some(Task::Call),
-                Channel::Photograph => Some(Task::Photograph),
-                Channel::Page { .. } | Channel::Nothing => None,
-            })
+        match (self.plan.mistake, &self.plan.channel) {
+            (Some(mistake), _) => Some(Task::Planted(mistake)),
+            (None, Channel::Call) => Some(Task::Call),
+            (None, Channel::Photograph) => Some(Task::Photograph),
+            (None, Channel::Page { .. } | Channel::Nothing) => None,
+        }
     }
 
     pub(super) fn was_flagged(&self) -> bool {
@@ -89,18 +87,11 @@ impl PlayedUnit<'_> {
     /// The seconds until the figures became true for good; `None` if they are not true now.
     pub(super) fn repair_seconds(&self) -> Option<u64> {
         let is_true = |version: &&UnitVersion| {
-            version
-                .figures
-                .as_ref()
-                .is_some_and(|sheet| self.wrong_cells(sheet).is_empty())
+            let figures = version.figures.as_ref();
+            figures.is_some_and(|sheet| self.wrong_cells(sheet).is_empty())
         };
-        let repair = self
-            .record
-            .versions
-            .iter()
-            .rev()
-            .take_while(is_true)
-            .last()?;
+        let newest_first = self.record.versions.iter().rev();
+        let repair = newest_first.take_while(is_true).last()?;
         Some(repair.time.saturating_sub(self.started_at))
     }
 

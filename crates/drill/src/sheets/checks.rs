@@ -49,12 +49,9 @@ fn adjust(
         Relation::AtMost | Relation::Equal => return None,
     };
     let mut pick = |sum: &Sum| {
-        let in_row = free
-            .iter()
-            .filter(|cell| row.is_none() || cell.group.as_ref() == row);
-        let cells: Vec<&Cell> = in_row
-            .filter(|cell| sum.columns().any(|id| id == cell.column))
-            .collect();
+        let mut cells: Vec<&Cell> = free.iter().collect();
+        cells.retain(|cell| row.is_none() || cell.group.as_ref() == row);
+        cells.retain(|cell| sum.columns().any(|id| id == cell.column));
         let cell = *random.pick(&cells)?;
         Some((cell.clone(), *sheet.get(cell)?))
     };

@@ -14,28 +14,20 @@ pub(super) fn apply_marks(
     mut sheet: Worksheet,
 ) -> Worksheet {
     if part.is_split_in(unit) {
-        let split_count = sheet_rules
-            .parts()
-            .filter(|it| it.is_split_in(unit))
-            .count();
-        let divisor = u64::try_from(split_count).unwrap_or(u64::MAX).max(2);
+        let split_parts = sheet_rules.parts().filter(|it| it.is_split_in(unit));
+        let divisor = u64::try_from(split_parts.count())
+            .unwrap_or(u64::MAX)
+            .max(2);
         let percent = random.between(70, 100);
-        let scaled = sheet
-            .cells()
-            .iter()
-            .filter(|(cell, _)| part.whole_cell(cell).group.is_some());
-        let scaled: Vec<_> = scaled
-            .map(|(cell, number)| (cell.clone(), number * percent / 100 / divisor))
-            .collect();
+        let mut scaled = sheet.cells().to_vec();
+        scaled.retain(|(cell, _)| part.whole_cell(cell).group.is_some());
+        for (_, number) in &mut scaled {
+            *number = *number * percent / 100 / divisor;
+        }
         sheet = sheet.with(scaled);
     }
-    let Some(column) = part
-        .form()
-        .result()
-        .columns()
-        .next()
-        .filter(|_| part.method().marks() > 1)
-    else {
+    let column = part.form().result().columns().next();
+    let Some(column) = column.filter(|_| part.method().marks() > 1) else {
         return sheet;
     };
     let extra = extra_marks(random, part, strengths, &sheet);
@@ -69,10 +61,9 @@ fn extra_marks(
                 let Some(next) = random.weighted(&weights) else {
                     break;
                 };
-                extra
-                    .get_mut(next)
-                    .into_iter()
-                    .for_each(|marks| *marks += 1);
+                if let Some(marks) = extra.get_mut(next) {
+                    *marks += 1;
+                }
                 marked = next;
             }
         }

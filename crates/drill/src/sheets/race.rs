@@ -14,10 +14,8 @@ pub(crate) struct Race<'r> {
 impl<'r> Race<'r> {
     /// The race of each contest that has two candidates.
     pub(crate) fn all(rules: &'r Rules, sheets: &[(Unit, Worksheet)]) -> Vec<Self> {
-        let parts = rules.parts();
-        parts
-            .filter_map(|part| Self::for_contest(part, sheets))
-            .collect()
+        let race = |part| Self::for_contest(part, sheets);
+        rules.parts().filter_map(race).collect()
     }
 
     fn for_contest(rules: &'r Rules, sheets: &[(Unit, Worksheet)]) -> Option<Self> {
@@ -46,9 +44,8 @@ impl<'r> Race<'r> {
             [(&self.ahead, &self.behind), (&self.behind, &self.ahead)]
                 .map(|(to, from)| (Cell::of(column.id, to), sheet.number(column.id, Some(from))))
         });
-        sheet
-            .clone()
-            .with(cells.filter(|(cell, _)| sheet.get(cell).is_some()))
+        let cells = cells.filter(|(cell, _)| sheet.get(cell).is_some());
+        sheet.clone().with(cells)
     }
 
     /// Exchanges their rows on some sheets, until the totals are close but not equal.
@@ -73,11 +70,8 @@ impl<'r> Race<'r> {
     /// more votes than ballots, so those sheets stay.
     pub(super) fn approach_threshold(&self, sheets: &mut [(Unit, Worksheet)]) {
         let (rules, method) = (self.rules, self.rules.method());
-        let (Some(needs), 1, Some(column)) = (
-            method.needs(),
-            method.marks(),
-            rules.form().result().columns().next(),
-        ) else {
+        let column = rules.form().result().columns().next();
+        let (Some(needs), 1, Some(column)) = (method.needs(), method.marks(), column) else {
             return;
         };
         let answer = rules.answer_in_favour().map(|it| rules.whole_group(&it.id));
@@ -89,18 +83,15 @@ impl<'r> Race<'r> {
             .filter_map(|(_, sheet)| Some((sheet.part(rules)?, sheet)));
         for ((part, sheet), lean) in parts.zip([0, 1, 2].into_iter().cycle()) {
             let [votes, other] = pair.map(|group| sheet.number(column, Some(group)));
+            let both = votes + other;
             base += rules.base_of(&part);
             tested += sheet.of_group(rules.form().result(), pair[0]) - votes;
             // Precincts lean to both sides, so that they do not all have the same share.
-            let wanted = needs.of(base).saturating_sub(tested) + (votes + other) * lean / 12;
-            let moved = wanted
-                .saturating_sub((votes + other) / 12)
-                .min(votes + other);
+            let wanted = needs.of(base).saturating_sub(tested) + both * lean / 12;
+            let moved = wanted.saturating_sub(both / 12).min(both);
             tested += moved;
             let cells = pair.into_iter().map(|group| Cell::of(column, group));
-            *sheet = sheet
-                .clone()
-                .with(cells.zip([moved, votes + other - moved]));
+            *sheet = sheet.clone().with(cells.zip([moved, both - moved]));
         }
     }
 }
@@ -111,8 +102,6 @@ fn votes<'s>(
     sheets: impl IntoIterator<Item = &'s Worksheet>,
     group: &GroupId,
 ) -> i128 {
-    sheets
-        .into_iter()
-        .map(|sheet| i128::from(sheet.of_group(rules.form().result(), group)))
-        .sum()
+    let on_sheet = |sheet: &Worksheet| i128::from(sheet.of_group(rules.form().result(), group));
+    sheets.into_iter().map(on_sheet).sum()
 }

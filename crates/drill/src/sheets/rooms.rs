@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Alignments, Award, AwardRules, Chance, Delegates, GroupId, People, Reported, Rules, Threshold,
-    Tie, TieToBreak, Unit, Variant, Viability, award, delegates_to_elect, threshold,
+    Alignments, Award, AwardRules, Chance, Delegates, Group, GroupId, People, Reported, Rules,
+    Threshold, Tie, TieToBreak, Unit, Variant, Viability, award, delegates_to_elect, threshold,
 };
 
 use super::written::to_worksheet;
@@ -44,11 +44,8 @@ pub fn simulate_caucus(
     };
     let awards = award_delegates(random, rules, unit, &mut counts);
     let awarded = |group: &GroupId| awards.get(group).copied().unwrap_or_default();
-    counts.reported = rules
-        .groups()
-        .iter()
-        .map(|group| (group.id.clone(), awarded(&group.id)))
-        .collect();
+    let groups = rules.groups().iter();
+    counts.reported = groups.map(|it| (it.id.clone(), awarded(&it.id))).collect();
     counts
 }
 
@@ -76,16 +73,10 @@ impl Room {
     /// Every person stands for a group. Each room has its own preferences.
     fn populate(random: &mut Random, rules: &Rules, strengths: &Strengths, attendees: u64) -> Self {
         let strength = |group: &GroupId| strengths.get(group).copied().unwrap_or(1);
-        let preferences: BTreeMap<GroupId, u64> = rules
-            .groups()
-            .iter()
-            .map(|group| {
-                (
-                    group.id.clone(),
-                    strength(&group.id) * random.between(300, 1900),
-                )
-            })
-            .collect();
+        let mut preferences = BTreeMap::new();
+        for Group { id, .. } in rules.groups() {
+            preferences.insert(id.clone(), strength(id) * random.between(300, 1900));
+        }
         let mut room = Self {
             sizes: preferences.keys().map(|group| (group.clone(), 0)).collect(),
             preferences,
@@ -99,10 +90,8 @@ impl Room {
 
     /// One person joins one of the open groups.
     fn join(&mut self, random: &mut Random, open: &[GroupId]) {
-        let weights: Vec<u64> = open
-            .iter()
-            .map(|group| self.preferences.get(group).copied().unwrap_or(1))
-            .collect();
+        let weight = |group: &GroupId| self.preferences.get(group).copied().unwrap_or(1);
+        let weights: Vec<u64> = open.iter().map(weight).collect();
         let group = random.weighted(&weights).and_then(|index| open.get(index));
         if let Some(size) = group.and_then(|group| self.sizes.get_mut(group)) {
             *size += 1;
@@ -114,11 +103,8 @@ impl Room {
             let size = People::new(size).unwrap_or_default();
             threshold.viability(size) == Viability::Viable
         };
-        self.sizes
-            .iter()
-            .filter(|(_, size)| viable(**size))
-            .map(|(group, _)| group.clone())
-            .collect()
+        let groups = self.sizes.iter().filter(|(_, size)| viable(**size));
+        groups.map(|(group, _)| group.clone()).collect()
     }
 
     /// R3 and R4. Viable groups are locked, and the people of other groups move once. If there are more
@@ -136,23 +122,16 @@ impl Room {
             self.merge_until_viable(threshold);
             return;
         }
-        let movers: Vec<GroupId> = self
-            .sizes
-            .keys()
-            .filter(|group| !viable.contains(group))
-            .cloned()
-            .collect();
+        let mut movers: Vec<GroupId> = self.sizes.keys().cloned().collect();
+        movers.retain(|group| !viable.contains(group));
         self.move_people(random, &movers, &viable, may_leave);
         let mut remaining = viable;
         while u64::try_from(remaining.len())
             .is_ok_and(|groups| max_groups.is_some_and(|max_groups| groups > max_groups.get()))
         {
             let smallest = remaining.iter().map(|group| self.size(group)).min();
-            let tied: Vec<GroupId> = remaining
-                .iter()
-                .filter(|group| Some(self.size(group)) == smallest)
-                .cloned()
-                .collect();
+            let mut tied = remaining.clone();
+            tied.retain(|group| Some(self.size(group)) == smallest);
             let Some(loser) = random.pick(&tied).cloned() else {
                 return;
             };

@@ -1,5 +1,7 @@
 //! Contradictions like those of chairs and operators in 2020, put into a sheet on purpose.
 
+use std::ops::RangeBounds;
+
 use caucus::{Cell, ColumnId, Finding, GroupId, Rules, Severity, Unit, Worksheet, findings};
 
 use crate::random::Random;
@@ -127,50 +129,25 @@ impl Columns {
     }
 
     fn apply(&mut self, slip: Slip, random: &mut Random) {
+        let (last, awarded) = (&mut self.last, &mut self.awarded);
         match slip {
-            Slip::PeopleJoined => edit(pick(&mut self.last, random, |count| count > 0), |count| {
-                count + random.between(1, 9)
-            }),
-            Slip::GroupShrank => edit(pick(&mut self.last, random, |count| count > 1), |count| {
-                count - random.between(1, count.min(6))
+            Slip::PeopleJoined => edit(pick(last, random, 1..), |it| it + random.between(1, 9)),
+            Slip::GroupShrank => edit(pick(last, random, 2..), |it| {
+                it - random.between(1, it.min(6))
             }),
             Slip::NotViablePaid => {
-                edit(
-                    pick(&mut self.awarded, random, |count| count > 0),
-                    |count| count - 1,
-                );
-                edit(
-                    pick(&mut self.awarded, random, |count| count == 0),
-                    |count| count + 1,
-                );
+                edit(pick(awarded, random, 1..), |count| count - 1);
+                edit(pick(awarded, random, 0..=0), |count| count + 1);
             }
-            Slip::OneTooMany => {
-                edit(
-                    pick(&mut self.awarded, random, |count| count > 0),
-                    |count| count + 1,
-                );
-            }
-            Slip::OneTooFew => {
-                edit(
-                    pick(&mut self.awarded, random, |count| count > 0),
-                    |count| count - 1,
-                );
-            }
+            Slip::OneTooMany => edit(pick(awarded, random, 1..), |count| count + 1),
+            Slip::OneTooFew => edit(pick(awarded, random, 1..), |count| count - 1),
             Slip::WrongSplit => {
-                edit(
-                    pick(&mut self.awarded, random, |count| count > 1),
-                    |count| count - 1,
-                );
-                edit(
-                    pick(&mut self.awarded, random, |count| count > 0),
-                    |count| count + 1,
-                );
+                edit(pick(awarded, random, 2..), |count| count - 1);
+                edit(pick(awarded, random, 1..), |count| count + 1);
             }
             Slip::WrongRow => {
-                let moved = pick(&mut self.last, random, |count| count > 0).map(std::mem::take);
-                edit(pick(&mut self.last, random, |count| count == 0), |count| {
-                    count + moved.unwrap_or_default()
-                });
+                let moved = pick(last, random, 1..).map_or(0, std::mem::take);
+                edit(pick(last, random, 0..=0), |count| count + moved);
             }
             Slip::FirstColumnMissing => self.first.fill(0),
             Slip::DelegatesMissing => self.awarded.fill(0),
@@ -179,14 +156,14 @@ impl Columns {
     }
 }
 
-/// A random cell of a column, among those that fit.
+/// A random cell of a column, among those whose number is in `range`.
 fn pick<'a>(
     column: &'a mut [u64],
     random: &mut Random,
-    fits: impl Fn(u64) -> bool,
+    range: impl RangeBounds<u64>,
 ) -> Option<&'a mut u64> {
     let rows: Vec<usize> = (0..column.len())
-        .filter(|row| column.get(*row).is_some_and(|count| fits(*count)))
+        .filter(|row| column.get(*row).is_some_and(|count| range.contains(count)))
         .collect();
     let row = random.pick(&rows)?;
     column.get_mut(*row)

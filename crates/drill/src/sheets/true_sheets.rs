@@ -34,10 +34,8 @@ pub fn generate(
     units: Vec<Unit>,
 ) -> Result<Vec<(Unit, Worksheet)>, Unsatisfiable> {
     let mut random = Random::fork(seed, "sheets");
-    let strengths = rules
-        .parts()
-        .map(|part| (contest_of(part), strengths(&mut random, part)));
-    let strengths = strengths.collect();
+    let part_strengths = |part| (contest_of(part), strengths(&mut random, part));
+    let strengths = rules.parts().map(part_strengths).collect();
     let mut generator = Generator {
         random,
         rules,
@@ -82,25 +80,16 @@ pub fn complete(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
 }
 
 fn complete_part(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
-    let mut sheet = Worksheet::new(
-        rules.cells().map(|cell| (cell, 0)).chain(known.clone()),
-        Vec::new(),
-    );
-    let free: Vec<Cell> = rules
-        .cells()
-        .filter(|cell| cell.group.is_none() && !known.contains_key(cell))
-        .collect();
+    let zeros = rules.cells().map(|cell| (cell, 0));
+    let mut sheet = Worksheet::new(zeros.chain(known.clone()), Vec::new());
+    let is_free = |cell: &Cell| cell.group.is_none() && !known.contains_key(cell);
+    let free: Vec<Cell> = rules.cells().filter(is_free).collect();
     if let Some(award) = rules.award() {
         let inputs = award.reads();
-        let missing = sheet
-            .total(&inputs.first)
-            .saturating_sub(sheet.total(&inputs.attendees));
-        let cell = inputs
-            .attendees
-            .columns()
-            .map(Cell::total)
-            .filter(|cell| free.contains(cell))
-            .last();
+        let (first, attendees) = (sheet.total(&inputs.first), sheet.total(&inputs.attendees));
+        let missing = first.saturating_sub(attendees);
+        let cells = inputs.attendees.columns().map(Cell::total);
+        let cell = cells.filter(|cell| free.contains(cell)).last();
         sheet = sheet.with(cell.map(|cell| (cell, missing)));
     }
     satisfy(&mut Random::new(0), rules, sheet, &free)
@@ -108,11 +97,7 @@ fn complete_part(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
 
 /// Candidates get a random rank, and each is weaker than the one before.
 fn strengths(random: &mut Random, rules: &Rules) -> Strengths {
-    let mut groups: Vec<_> = rules
-        .groups()
-        .iter()
-        .map(|group| group.id.clone())
-        .collect();
+    let mut groups: Vec<_> = rules.groups().iter().map(|it| it.id.clone()).collect();
     random.shuffle(&mut groups);
     let mut strength = 1_000;
     let weighted = groups.into_iter().map(|group| {
@@ -183,16 +168,11 @@ impl Generator<'_> {
 
     /// The cells of one contest, from a sheet with one mark of every voter.
     fn contest_cells(&mut self, unit: &Unit, part: &Rules, sheet: Worksheet) -> Vec<(Cell, u64)> {
-        let strengths = self
-            .strengths
-            .get(&contest_of(part))
-            .cloned()
-            .unwrap_or_default();
+        let strengths = self.strengths.get(&contest_of(part));
+        let strengths = strengths.cloned().unwrap_or_default();
         let context = (unit, self.rules.of_unit(unit));
-        whole_cells(
-            part,
-            &apply_marks(&mut self.random, context, part, &strengths, sheet),
-        )
+        let marked = apply_marks(&mut self.random, context, part, &strengths, sheet);
+        whole_cells(part, &marked)
     }
 
     /// The sheet of one contest. `room` has the numbers that an earlier contest has fixed.
@@ -213,10 +193,7 @@ impl Generator<'_> {
             self.draw_votes(rules, strengths, people)
                 .with(room.iter().cloned())
         };
-        let free: Vec<Cell> = rules
-            .cells()
-            .filter(|cell| votes.get(cell).is_none())
-            .collect();
+        let free: Vec<Cell> = rules.cells().filter(|it| votes.get(it).is_none()).collect();
         let fillers = free
             .iter()
             .map(|cell| (cell.clone(), self.random.below(people.get() / 30)));
@@ -225,29 +202,20 @@ impl Generator<'_> {
     }
 
     fn turnout(&mut self, unit: &Unit) -> People {
-        let people = match (&unit.kind, self.rules.award()) {
-            (
-                Kind::Precinct {
-                    size: Some(delegates),
-                    ..
-                },
-                Some(_),
-            ) => {
+        let size = match unit.kind {
+            Kind::Precinct { size, .. } => size,
+            Kind::Satellite { .. } => None,
+        };
+        let people = match (size, self.rules.award()) {
+            (Some(delegates), Some(_)) => {
                 let max = delegates.saturating_mul(20).clamp(40, MAX_TURNOUT);
                 self.random.between(max / 4, max)
             }
-            (
-                Kind::Precinct {
-                    size: Some(voters), ..
-                },
-                None,
-            ) => {
+            (Some(voters), None) => {
                 let max = voters.div_ceil(3).min(MAX_TURNOUT);
                 self.random.between(max.div_ceil(4), max)
             }
-            (Kind::Precinct { size: None, .. } | Kind::Satellite { .. }, _) => {
-                self.random.between(15, 150)
-            }
+            (None, _) => self.random.between(15, 150),
         };
         People::of_sum(people)
     }
