@@ -44,10 +44,8 @@ impl ExternalFormat {
             return Some(Self::Pdf);
         }
         let brand = bytes.get(4..)?.strip_prefix(b"ftyp")?.get(..4)?;
-        HEIF_BRANDS
-            .iter()
-            .any(|known| *known == brand)
-            .then_some(Self::Heif)
+        let is_heif = HEIF_BRANDS.iter().any(|known| *known == brand);
+        is_heif.then_some(Self::Heif)
     }
 
     /// Its name in a sentence.
@@ -129,12 +127,9 @@ impl ExternalFormat {
 /// Runs a program for at most this time. Returns false if it is not installed. The files that it has
 /// written show whether it succeeded.
 fn run(program: &str, args: &[&OsStr], time_limit: Duration, errors: &Path) -> io::Result<bool> {
+    let seconds = time_limit.as_secs().max(1).to_string();
     let status = Command::new("timeout")
-        .args([
-            "--kill-after=1",
-            &time_limit.as_secs().max(1).to_string(),
-            program,
-        ])
+        .args(["--kill-after=1", &seconds, program])
         .args(args)
         .stdin(Stdio::null())
         .stdout(Stdio::null())
@@ -154,20 +149,15 @@ fn last_error(folder: &Path) -> Option<String> {
 
 /// Why photographs of iPhones may not be shown on this machine; `None` if the installed libheif reads them.
 pub fn heic_problem() -> Option<String> {
-    let version = ["heif-dec", "heif-convert"]
-        .into_iter()
-        .find_map(|program| {
-            // Older releases do not know the flag, and print their version with the usage.
-            let mut command = Command::new(program);
-            let output = command
-                .arg("--version")
-                .stdin(Stdio::null())
-                .output()
-                .ok()?;
-            version_in(&String::from_utf8_lossy(
-                &[output.stdout, output.stderr].concat(),
-            ))
-        });
+    let mut programs = ["heif-dec", "heif-convert"].into_iter();
+    let version = programs.find_map(|program| {
+        // Older releases do not know the flag, and print their version with the usage.
+        let mut command = Command::new(program);
+        command.arg("--version").stdin(Stdio::null());
+        let output = command.output().ok()?;
+        let printed = [output.stdout, output.stderr].concat();
+        version_in(&String::from_utf8_lossy(&printed))
+    });
     let remedy = "install `libheif-examples` 1.18 or newer, from bookworm-backports or Debian 13";
     match version {
         Some(version) if version >= MIN_LIBHEIF => None,

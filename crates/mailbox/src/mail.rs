@@ -66,12 +66,8 @@ pub(super) fn parse_message(raw: &[u8]) -> (Taken, String) {
     taken.mail.remarks.clear();
     let sender = message.from().and_then(mail_parser::Address::first);
     let sender = sender.map(|sender| {
-        let (name, address) = (sender.name(), sender.address());
-        format!(
-            "{} {}",
-            name.unwrap_or_default(),
-            address.unwrap_or_default()
-        )
+        let name = sender.name().unwrap_or_default();
+        format!("{name} {}", sender.address().unwrap_or_default())
     });
     taken.mail.sender = one_line(&sender.unwrap_or_default());
     taken.mail.subject = one_line(message.subject().unwrap_or_default());
@@ -149,15 +145,12 @@ pub(super) fn guess_unit(text: &str, roster: &Roster) -> Option<String> {
         let names = [unit.id.as_str(), &unit.name];
         names.map(|name| (uppercase_words(name), &unit.id))
     });
-    let mentions: Vec<_> = names
-        .filter(|(name, _)| name.len() > 2 && text.contains(name))
-        .collect();
+    let mentions = names.filter(|(name, _)| name.len() > 2 && text.contains(name));
+    let mentions: Vec<_> = mentions.collect();
     // "Ames" is a part of "Ames 3", which is more precise.
     let is_in_longer_name = |name: &String| {
-        let mut longer = mentions
-            .iter()
-            .filter(|(other, _)| other.len() > name.len());
-        longer.any(|(other, _)| other.contains(name))
+        let mut others = mentions.iter().map(|(other, _)| other);
+        others.any(|other| other.len() > name.len() && other.contains(name))
     };
     let mut units = mentions.iter().filter(|(name, _)| !is_in_longer_name(name));
     let (_, first_unit) = units.next()?;

@@ -114,18 +114,14 @@ pub fn look_alike(one: &[u8], other: &[u8]) -> bool {
     const MAX_SHADE_CHANGE: u8 = 12;
     let thumbnail = |jpeg| {
         let image = image::load_from_memory(jpeg).ok()?;
-        Some(
-            image
-                .resize_exact(THUMBNAIL_SIDE, THUMBNAIL_SIDE, FilterType::Triangle)
-                .into_rgb8(),
-        )
+        let small = image.resize_exact(THUMBNAIL_SIDE, THUMBNAIL_SIDE, FilterType::Triangle);
+        Some(small.into_rgb8())
     };
-    thumbnail(one)
-        .zip(thumbnail(other))
-        .is_some_and(|(one, other)| {
-            let mut pairs = one.iter().zip(other.iter());
-            pairs.all(|(one, other)| one.abs_diff(*other) <= MAX_SHADE_CHANGE)
-        })
+    let (Some(one), Some(other)) = (thumbnail(one), thumbnail(other)) else {
+        return false;
+    };
+    let mut pairs = one.iter().zip(other.iter());
+    pairs.all(|(one, other)| one.abs_diff(*other) <= MAX_SHADE_CHANGE)
 }
 
 fn to_jpeg(
@@ -170,14 +166,11 @@ fn to_jpeg(
 /// The kind of a file that is not a photograph.
 pub(super) fn other_file_kind(bytes: &[u8]) -> Unfit {
     let matches = |(offset, signature, _): &&(usize, &[u8], &str)| {
-        bytes
-            .get(*offset..)
-            .is_some_and(|rest| rest.starts_with(signature))
+        let rest = bytes.get(*offset..);
+        rest.is_some_and(|rest| rest.starts_with(signature))
     };
-    OTHER_FILE_SIGNATURES
-        .iter()
-        .find(matches)
-        .map_or(Unfit::Unknown, |(_, _, what)| Unfit::Is(what))
+    let kind = OTHER_FILE_SIGNATURES.iter().find(matches);
+    kind.map_or(Unfit::Unknown, |(_, _, what)| Unfit::Is(what))
 }
 
 fn to_unfit(error: &ImageError) -> Unfit {

@@ -66,10 +66,8 @@ impl Connection {
         sign_in: &SignIn,
     ) -> Result<Self, MailboxError> {
         let mut client = Client::new(transport);
-        let greeting = with_timeout(RESPONSE_TIMEOUT, async {
-            Ok(client.read_response().await.map_err(Error::Io)?)
-        })
-        .await?;
+        let greeting = async { Ok(client.read_response().await.map_err(Error::Io)?) };
+        let greeting = with_timeout(RESPONSE_TIMEOUT, greeting).await?;
         let greeting = greeting.ok_or_else(|| MailboxError::Closed(String::new()))?;
         match greeting.parsed() {
             Response::Data {
@@ -84,14 +82,13 @@ impl Connection {
                     client.login(user, password).await
                 }
                 SignIn::Password(password) => {
-                    let answer = SaslResponse::once(format!("\0{user}\0{password}"));
+                    let answer = SaslResponse(Some(format!("\0{user}\0{password}")));
                     client.authenticate("PLAIN", answer).await
                 }
                 SignIn::Token(token) => {
                     let credentials = format!("user={user}\x01auth=Bearer {token}\x01\x01");
-                    client
-                        .authenticate("XOAUTH2", SaslResponse::once(credentials))
-                        .await
+                    let answer = SaslResponse(Some(credentials));
+                    client.authenticate("XOAUTH2", answer).await
                 }
             };
             session.map_err(|(error, _)| match error {
@@ -197,12 +194,6 @@ fn to_strings(flags: &[Cow<'_, str>]) -> Vec<String> {
 
 /// The client's answer in the exchange that signs it in.
 struct SaslResponse(Option<String>);
-
-impl SaslResponse {
-    const fn once(text: String) -> Self {
-        Self(Some(text))
-    }
-}
 
 impl Authenticator for SaslResponse {
     type Response = String;

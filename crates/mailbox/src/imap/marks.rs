@@ -51,8 +51,7 @@ impl Marks {
 
     /// Whether these flags have the keyword. Some servers change its case.
     pub(super) fn has_keyword(&self, flags: &[String]) -> bool {
-        flags
-            .iter()
-            .any(|flag| flag.eq_ignore_ascii_case(&self.keyword))
+        let is_keyword = |flag: &String| flag.eq_ignore_ascii_case(&self.keyword);
+        flags.iter().any(is_keyword)
     }
 }

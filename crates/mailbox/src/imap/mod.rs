@@ -119,9 +119,8 @@ impl MailboxError {
             let milliseconds = rest.split_whitespace().next()?.parse().ok()?;
             Some(Duration::from_millis(milliseconds).min(MAX_PAUSE))
         });
-        let is_throttled = ["throttled", "bandwidth limits", "[overquota]"]
-            .iter()
-            .any(|phrase| text.contains(phrase));
+        let phrases = ["throttled", "bandwidth limits", "[overquota]"];
+        let is_throttled = phrases.iter().any(|phrase| text.contains(phrase));
         suggested_pause.or_else(|| is_throttled.then_some(THROTTLE_PAUSE))
     }
 }
@@ -231,10 +230,9 @@ impl Mailbox {
                 let numbers: Vec<String> = numbers.iter().map(u32::to_string).collect();
                 let command = format!("UID FETCH {} (FLAGS)", numbers.join(","));
                 let responses = self.connection.run(&command).await?;
-                let event = responses.messages.iter();
-                let marked = event.filter(|event| self.marks.has_keyword(&event.flags));
-                self.marked_uids
-                    .extend(marked.filter_map(|event| event.uid));
+                let messages = responses.messages.iter();
+                let marked = messages.filter(|it| self.marks.has_keyword(&it.flags));
+                self.marked_uids.extend(marked.filter_map(|it| it.uid));
             }
             uids.retain(|number| !self.marked_uids.contains(number));
         }
@@ -244,11 +242,8 @@ impl Mailbox {
     /// A whole message; `None` if it was deleted or moved away.
     pub async fn message(&mut self, number: u32) -> Result<Option<Vec<u8>>, MailboxError> {
         let command = format!("UID FETCH {number} (BODY.PEEK[])");
-        let responses = self
-            .connection
-            .run_within(MESSAGE_TIMEOUT, &command)
-            .await?;
-        match responses.messages.into_iter().find_map(|event| event.body) {
+        let responses = self.connection.run_within(MESSAGE_TIMEOUT, &command).await;
+        match responses?.messages.into_iter().find_map(|it| it.body) {
             Some(body) if body.is_empty() => Err(MailboxError::Refused {
                 command,
                 said: "the message is empty".to_owned(),
@@ -322,10 +317,8 @@ async fn restore_earlier_messages(
             selected => drop(selected?),
         }
         if !connection.run("UID SEARCH ALL").await?.uids.is_empty() {
-            let move_command = format!("UID MOVE 1:* {folder}");
-            connection
-                .run_within(MESSAGE_TIMEOUT, &move_command)
-                .await?;
+            let command = format!("UID MOVE 1:* {folder}");
+            connection.run_within(MESSAGE_TIMEOUT, &command).await?;
         }
     }
     Ok(!earlier_folders.is_empty())
