@@ -23,7 +23,7 @@ use caucus::{
 };
 
 use files::{name_of, state_files, turnout_of};
-use spreadsheet::{Table, TableError, Wrong};
+use spreadsheet::{FieldError, Table, TableError};
 use votes::{ListedPrecinct, Turnout, VOTE_COLUMNS, VotesFile, name_key};
 
 /// The count of a night.
@@ -161,7 +161,7 @@ impl PlaceNames {
             let mut votes = BTreeMap::new();
             for (candidate, (row, count)) in &listed.votes {
                 let id = GroupId::parse(&self.make_id(candidate));
-                let group = row.parse("candidate", |_| id, Wrong::NotAName)?;
+                let group = row.parse("candidate", |_| id, FieldError::NotAName)?;
                 let name = row.name("candidate")?;
                 self.groups.entry(group.clone()).or_insert(name);
                 votes.insert(group, *count);
@@ -169,7 +169,9 @@ impl PlaceNames {
             let (unit, turnout) = (self.add_unit(listed)?, listed.turnout.unwrap_or_default());
             let count = PrecinctCount { votes, turnout };
             if precincts.insert(unit.clone(), count).is_some() {
-                return Err(listed.row.wrong("precinct", Wrong::Twice(unit.to_string())));
+                return Err(listed
+                    .row
+                    .wrong("precinct", FieldError::Twice(unit.to_string())));
             }
         }
         Ok(ParsedState {
@@ -182,14 +184,14 @@ impl PlaceNames {
     fn add_unit(&mut self, listed: &ListedPrecinct<'_>) -> Result<UnitId, TableError> {
         let row = listed.row;
         let county = CountyId::parse(&self.make_id(&listed.county));
-        let county = row.parse("county", |_| county, Wrong::NotAName)?;
+        let county = row.parse("county", |_| county, FieldError::NotAName)?;
         let id = match listed.id() {
             "" => format!("{}-{}", listed.county, listed.name),
             id if self.ids_repeat => format!("{}-{id}", listed.county),
             id => id.to_owned(),
         };
         let unit = UnitId::parse(&self.make_id(&id));
-        let unit = row.parse("precinct_id", |_| unit, Wrong::NotAnId)?;
+        let unit = row.parse("precinct_id", |_| unit, FieldError::NotAnId)?;
         let (county_name, name) = (row.name("county")?, row.name("precinct")?);
         self.counties.entry(county.clone()).or_insert(county_name);
         self.precincts.entry(unit.clone()).or_insert((county, name));

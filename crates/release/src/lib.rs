@@ -43,6 +43,6 @@ pub use stamp::Stamp;
 
 // Released signatures of `client` name these types, and this crate, by these paths.
 pub use spreadsheet::{
-    Likeness, Limit, Place, Row, SkippedLines, Table, TableError as ReleaseError, WorkbookError,
-    Wrong, is_sum_label, is_sum_word, table_in,
+    FieldError, Likeness, Limit, Place, Row, SkippedLines, Table, TableError as ReleaseError,
+    WorkbookError, Wrong, is_sum_label, is_sum_word, table_in,
 };

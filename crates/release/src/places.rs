@@ -7,7 +7,7 @@ use caucus::{
     County, CountyId, CountyWorth, DistrictId, Kind, MAX_DELEGATES, PoolId, Roster, Rules, Unit,
     UnitId, parse_name,
 };
-use spreadsheet::{Row, SkippedLines, Table, TableError, Wrong, table_in};
+use spreadsheet::{FieldError, Row, SkippedLines, Table, TableError, table_in};
 
 use crate::stamp::Stamp;
 
@@ -69,14 +69,14 @@ impl Places {
                 unit: unit.id.clone(),
                 county: row.text("county").to_owned(),
                 code: row.text("code").to_owned(),
-                batch: row.parse("published_batch_utc", Stamp::parse, Wrong::NotAStamp)?,
+                batch: row.parse("published_batch_utc", Stamp::parse, FieldError::NotAStamp)?,
             };
             if labels.insert(feed_id.clone(), label).is_some() {
-                return Err(row.wrong("precinct_id", Wrong::Twice(feed_id)));
+                return Err(row.wrong("precinct_id", FieldError::Twice(feed_id)));
             }
             let id = unit.id.clone();
             if units.insert(id.clone(), unit).is_some() {
-                return Err(row.wrong("code", Wrong::Twice(id.to_string())));
+                return Err(row.wrong("code", FieldError::Twice(id.to_string())));
             }
         }
         let roster = Roster::new(counties.into_values(), units.into_values());
@@ -110,17 +110,17 @@ fn counties(table: &Table) -> Result<BTreeMap<CountyId, County>, TableError> {
     let mut counties = BTreeMap::new();
     for row in table.rows() {
         let county = County {
-            id: row.parse("county_fips", CountyId::parse, Wrong::NotAnId)?,
+            id: row.parse("county_fips", CountyId::parse, FieldError::NotAnId)?,
             worth: CountyWorth::Delegates {
                 convention: row.delegates("county_convention_delegates", 1)?,
                 state: row.delegates("state_delegates", 0)?,
             },
             district: district(row)?,
-            name: row.parse("county", parse_name, Wrong::NotAName)?,
+            name: row.parse("county", parse_name, FieldError::NotAName)?,
         };
         let id = county.id.clone();
         if counties.insert(id.clone(), county).is_some() {
-            return Err(row.wrong("county_fips", Wrong::Twice(id.to_string())));
+            return Err(row.wrong("county_fips", FieldError::Twice(id.to_string())));
         }
     }
     Ok(counties)
@@ -138,24 +138,24 @@ fn unit(
             satellite(row, rules, field, &format!("CD{}", row.text(field)))?
         }
         "satellite_out_of_state" => satellite(row, rules, "kind", "OOS")?,
-        other => return Err(row.wrong("kind", Wrong::UnknownKind(other.to_owned()))),
+        other => return Err(row.wrong("kind", FieldError::UnknownKind(other.to_owned()))),
     };
     Ok(Unit {
         id: unit_id(row, &kind)?,
         kind,
-        name: row.parse("name", parse_name, Wrong::NotAName)?,
+        name: row.parse("name", parse_name, FieldError::NotAName)?,
     })
 }
 
 fn precinct(row: Row<'_>, counties: &BTreeMap<CountyId, County>) -> Result<Kind, TableError> {
-    let county = row.parse("county_fips", CountyId::parse, Wrong::NotAnId)?;
+    let county = row.parse("county_fips", CountyId::parse, FieldError::NotAnId)?;
     if !counties.contains_key(&county) {
-        return Err(row.wrong("county_fips", Wrong::UnknownPlace(county.to_string())));
+        return Err(row.wrong("county_fips", FieldError::UnknownPlace(county.to_string())));
     }
     let delegates = row.delegates("delegates", 1)?;
     if delegates.get() > MAX_DELEGATES {
         let text = row.text("delegates").to_owned();
-        return Err(row.wrong("delegates", Wrong::NotDelegates(text)));
+        return Err(row.wrong("delegates", FieldError::NotDelegates(text)));
     }
     let size = Some(delegates.get());
     Ok(Kind::Precinct {
@@ -166,7 +166,7 @@ fn precinct(row: Row<'_>, counties: &BTreeMap<CountyId, County>) -> Result<Kind,
 }
 
 fn satellite(row: Row<'_>, rules: &Rules, field: &str, pool: &str) -> Result<Kind, TableError> {
-    let unknown = || row.wrong(field, Wrong::UnknownPlace(pool.to_owned()));
+    let unknown = || row.wrong(field, FieldError::UnknownPlace(pool.to_owned()));
     let pool = PoolId::parse(pool).map_err(|_| unknown())?;
     rules.pool(&pool).ok_or_else(unknown)?;
     Ok(Kind::Satellite { pool })
@@ -184,7 +184,7 @@ fn unit_id(row: Row<'_>, kind: &Kind) -> Result<UnitId, TableError> {
         _ => '-',
     };
     let text: String = text.chars().map(sanitise).collect();
-    UnitId::parse(&text).map_err(|_| row.wrong(field, Wrong::NotAnId(text)))
+    UnitId::parse(&text).map_err(|_| row.wrong(field, FieldError::NotAnId(text)))
 }
 
 /// A county's district. The field is empty in a contest without districts.
@@ -193,6 +193,6 @@ fn district(row: Row<'_>) -> Result<Option<DistrictId>, TableError> {
     if row.text(field).is_empty() {
         return Ok(None);
     }
-    row.parse(field, DistrictId::parse, Wrong::NotAnId)
+    row.parse(field, DistrictId::parse, FieldError::NotAnId)
         .map(Some)
 }

@@ -1,7 +1,7 @@
 //! The figures that a party published about a unit.
 
 use caucus::{People, PublishedFigure, PublishedRow, RoundedSde};
-use spreadsheet::{Wrong, has_exponent};
+use spreadsheet::{FieldError, has_exponent};
 use text::is_digits;
 
 use crate::stamp::Stamp;
@@ -47,19 +47,19 @@ impl Published {
 }
 
 /// Reads `0.24`, `0` or `12.0693`. For any other text, returns what is wrong with it.
-pub(crate) fn parse_sde(text: &str) -> Result<RoundedSde, Wrong> {
+pub(crate) fn parse_sde(text: &str) -> Result<RoundedSde, FieldError> {
     let owned_text = || text.to_owned();
     let expanded = text::without_exponent(text);
     RoundedSde::parse(expanded.as_deref().unwrap_or(text)).ok_or_else(|| {
         let whole = text.split('.').next().unwrap_or_default();
         if text.strip_prefix('-').and_then(RoundedSde::parse).is_some() {
-            Wrong::Negative(owned_text())
+            FieldError::Negative(owned_text())
         } else if has_exponent(text) && expanded.is_none() {
-            Wrong::Exponent(owned_text())
+            FieldError::Exponent(owned_text())
         } else if is_digits(whole) && whole.len() > 15 {
-            Wrong::TooLarge(owned_text())
+            FieldError::TooLarge(owned_text())
         } else {
-            Wrong::NotADecimal(owned_text())
+            FieldError::NotADecimal(owned_text())
         }
     })
 }
@@ -76,13 +76,16 @@ mod tests {
         assert_eq!(read("4E-01").as_deref(), Ok("0.4000"));
         assert_eq!(read("6,93E-02").as_deref(), Ok("0.0693"));
         for bad in ["", "1e-5", ".5", "1.23456", "1.2.3", "1,5", " 1", "NaN"] {
-            assert_eq!(read(bad), Err(Wrong::NotADecimal(bad.to_owned())));
+            assert_eq!(read(bad), Err(FieldError::NotADecimal(bad.to_owned())));
         }
-        assert_eq!(read("-0.5"), Err(Wrong::Negative("-0.5".to_owned())));
+        assert_eq!(read("-0.5"), Err(FieldError::Negative("-0.5".to_owned())));
         for exponent in ["1.2E+05", "1E+03"] {
-            assert_eq!(read(exponent), Err(Wrong::Exponent(exponent.to_owned())));
+            assert_eq!(
+                read(exponent),
+                Err(FieldError::Exponent(exponent.to_owned()))
+            );
         }
         let long = "99999999999999999999";
-        assert_eq!(read(long), Err(Wrong::TooLarge(long.to_owned())));
+        assert_eq!(read(long), Err(FieldError::TooLarge(long.to_owned())));
     }
 }

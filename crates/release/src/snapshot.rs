@@ -6,7 +6,7 @@ use std::path::Path;
 use caucus::{
     GroupId, MAX_WRITTEN, People, PublishedFigure, PublishedRow, RoundedSde, Rules, UnitId,
 };
-use spreadsheet::{Row, SkippedLines, Table, TableError, Wrong};
+use spreadsheet::{FieldError, Row, SkippedLines, Table, TableError};
 use text::is_digits;
 
 use crate::counted::files::name_of;
@@ -77,7 +77,7 @@ impl Snapshot {
             }
             if published.cells.insert(group, cell).is_some() {
                 let text = row.text("candidate").to_owned();
-                return Err(row.wrong("candidate", Wrong::GroupTwice(text)));
+                return Err(row.wrong("candidate", FieldError::GroupTwice(text)));
             }
             let totals = [
                 ("first_alignment", published.first_total()),
@@ -85,7 +85,7 @@ impl Snapshot {
             ];
             for (field, total) in totals {
                 if total.get() > MAX_WRITTEN {
-                    return Err(row.wrong(field, Wrong::TooLarge(total.to_string())));
+                    return Err(row.wrong(field, FieldError::TooLarge(total.to_string())));
                 }
             }
             *last_row = row;
@@ -93,7 +93,7 @@ impl Snapshot {
         for (published, last_row) in units.values() {
             let has = |group: &&caucus::Group| published.cells.contains_key(&group.id);
             if let Some(missing) = rules.groups().iter().find(|group| !has(group)) {
-                let wrong = Wrong::GroupMissing(missing.id.clone());
+                let wrong = FieldError::GroupMissing(missing.id.clone());
                 return Err(last_row.wrong("candidate", wrong));
             }
         }
@@ -115,14 +115,14 @@ fn find_unit<'a>(
 ) -> Result<(&'a String, &'a UnitLabel), TableError> {
     let id = row.text("precinct_id");
     if id.is_empty() {
-        return Err(row.wrong("precinct_id", Wrong::NoUnit));
+        return Err(row.wrong("precinct_id", FieldError::NoUnit));
     }
-    let unknown = || row.wrong("precinct_id", Wrong::UnknownUnit(id.to_owned()));
+    let unknown = || row.wrong("precinct_id", FieldError::UnknownUnit(id.to_owned()));
     let (listed_id, label) = places.find_label(id).ok_or_else(unknown)?;
     for (field, listed) in [("county", &label.county), ("code", &label.code)] {
         let here = row.text(field);
         if !matches_listed(here, listed) {
-            let wrong = Wrong::OtherUnit {
+            let wrong = FieldError::OtherUnit {
                 here: here.to_owned(),
                 listed: listed.clone(),
             };
@@ -148,7 +148,7 @@ fn group(row: Row<'_>, rules: &Rules) -> Result<GroupId, TableError> {
     let group = rules.groups().iter().find(matches_name);
     group
         .map(|group| group.id.clone())
-        .ok_or_else(|| row.wrong("candidate", Wrong::UnknownGroup(text.to_owned())))
+        .ok_or_else(|| row.wrong("candidate", FieldError::UnknownGroup(text.to_owned())))
 }
 
 fn attendees(row: Row<'_>) -> Result<Option<People>, TableError> {
@@ -168,7 +168,7 @@ fn cell(
         match attendees {
             Some(room) if count > room.get() => {
                 let attendees = room.get();
-                Err(row.wrong(field, Wrong::AboveAttendance { count, attendees }))
+                Err(row.wrong(field, FieldError::AboveAttendance { count, attendees }))
             }
             Some(_) | None => Ok(People::of_sum(count)),
         }
@@ -185,9 +185,9 @@ fn cell(
     })
 }
 
-fn attendance_mismatch(here: Option<People>, before: &Published) -> Wrong {
+fn attendance_mismatch(here: Option<People>, before: &Published) -> FieldError {
     let to_text = |people: Option<People>| people.map_or_else(String::new, |it| it.to_string());
-    Wrong::OtherAttendance {
+    FieldError::OtherAttendance {
         here: to_text(here),
         before: to_text(before.attendees),
     }

@@ -8,7 +8,7 @@ use text::{NotText, is_digits};
 
 /// A place in a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Place {
+pub struct Location {
     /// The file, as the caller has named it.
     pub file: String,
     /// Its number in an editor, from 1.
@@ -17,7 +17,7 @@ pub struct Place {
     pub field: String,
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for Location {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "`{}`, line {}", self.file, self.line)?;
         if self.field.is_empty() {
@@ -116,9 +116,9 @@ pub enum TableError {
     #[error("{}; {}", printable::line(&format!("{place}: {wrong}")), .wrong.advice())]
     Field {
         /// The place.
-        place: Place,
+        place: Location,
         /// What is wrong there.
-        wrong: Wrong,
+        wrong: FieldError,
     },
 }
 
@@ -188,7 +188,7 @@ impl WorkbookError {
 
 /// What is wrong with a field.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Wrong {
+pub enum FieldError {
     /// The header lacks the column.
     #[error("the header lacks this column")]
     NoColumn,
@@ -291,7 +291,7 @@ pub enum Wrong {
     NotCsv(String),
 }
 
-impl Wrong {
+impl FieldError {
     /// Advice on how to fix it.
     pub fn advice(&self) -> &'static str {
         match self {

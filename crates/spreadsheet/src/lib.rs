@@ -6,6 +6,10 @@ mod error;
 mod sum_label;
 mod table;
 
-pub use error::{Limit, Place, SkippedLines, TableError, WorkbookError, Wrong, has_exponent};
+pub use error::{
+    FieldError, Limit, Location, SkippedLines, TableError, WorkbookError, has_exponent,
+};
+// Released types reach these two by their earlier names.
+pub use error::{FieldError as Wrong, Location as Place};
 pub use sum_label::{is_sum_label, is_sum_word};
 pub use table::{Likeness, Row, Table, column_letters, is_table, table_in};

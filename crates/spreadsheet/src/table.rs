@@ -7,7 +7,7 @@
 
 mod body;
 mod header;
-mod joined;
+mod join_sheets;
 mod limits;
 mod metadata;
 mod ods;
@@ -26,7 +26,7 @@ use std::path::{Path, PathBuf};
 use caucus::{Delegates, MAX_WRITTEN};
 use text::{DecimalMark, NotText, whole_digits};
 
-use crate::error::{Limit, Place, SkippedLines, TableError, Wrong, has_exponent};
+use crate::error::{FieldError, Limit, Location, SkippedLines, TableError, has_exponent};
 use body::Body;
 pub use header::Likeness;
 use header::{HeaderMatcher, normalize};
@@ -110,7 +110,7 @@ impl Table {
                 drop(bytes);
                 Self::parse(&file, &text, spec)
             }
-            Err(NotText::Workbook) => match Source::workbook(&bytes, sheet, matcher) {
+            Err(NotText::Workbook) => match Source::from_workbook(&bytes, sheet, matcher) {
                 Ok((source, body)) => Self::new(&file, source, body, spec),
                 Err(source) => Err(TableError::Workbook { path: file, source }),
             },
@@ -121,10 +121,10 @@ impl Table {
 
     fn parse(file: &str, text: &str, spec: HeaderSpec<'_>) -> Result<Self, TableError> {
         let separator =
-            Source::separator(text, spec.matcher).map_err(|limit| too_large(file, limit))?;
-        let (source, body) = Source::csv(text, separator, spec.matcher).map_err(|error| {
+            Source::detect_separator(text, spec.matcher).map_err(|limit| too_large(file, limit))?;
+        let (source, body) = Source::from_csv(text, separator, spec.matcher).map_err(|error| {
             let line = error.position().map_or(1, csv::Position::line);
-            field_error(file, line, "", Wrong::NotCsv(error.to_string()))
+            field_error(file, line, "", FieldError::NotCsv(error.to_string()))
         })?;
         Self::new(file, source, body, spec)
     }
@@ -156,8 +156,8 @@ impl Table {
         for name in spec.columns {
             match table.columns.iter().filter(|column| column == name).count() {
                 1 => {}
-                0 => return Err(table.field_error(header.line, name, Wrong::NoColumn)),
-                _ => return Err(table.field_error(header.line, name, Wrong::ColumnTwice)),
+                0 => return Err(table.field_error(header.line, name, FieldError::NoColumn)),
+                _ => return Err(table.field_error(header.line, name, FieldError::ColumnTwice)),
             }
         }
         for row in &table.rows {
@@ -171,11 +171,11 @@ impl Table {
     fn check_length(&self, row: &Record, header: &Record) -> Result<(), TableError> {
         let named = self.columns.get(..header.width()).unwrap_or_default();
         if let Some(missing_column) = named.get(row.cells.len()) {
-            return Err(self.field_error(row.line, missing_column, Wrong::RowTooShort));
+            return Err(self.field_error(row.line, missing_column, FieldError::RowTooShort));
         }
         if row.width() > named.len() && row.cells.len() > header.cells.len() {
             let last_column = named.last().map_or("", String::as_str);
-            return Err(self.field_error(row.line, last_column, Wrong::RowTooLong));
+            return Err(self.field_error(row.line, last_column, FieldError::RowTooLong));
         }
         Ok(())
     }
@@ -254,7 +254,7 @@ impl Table {
         })
     }
 
-    fn field_error(&self, line: u64, field: &str, what: Wrong) -> TableError {
+    fn field_error(&self, line: u64, field: &str, what: FieldError) -> TableError {
         field_error(&self.file, line, field, what)
     }
 }
@@ -283,9 +283,9 @@ fn too_large(file: &str, source: Limit) -> TableError {
     TableError::TooLarge { path, source }
 }
 
-fn field_error(file: &str, line: u64, field: &str, wrong: Wrong) -> TableError {
+fn field_error(file: &str, line: u64, field: &str, wrong: FieldError) -> TableError {
     let (file, field) = (file.to_owned(), field.to_owned());
-    let place = Place { file, line, field };
+    let place = Location { file, line, field };
     TableError::Field { place, wrong }
 }
 
@@ -298,7 +298,12 @@ fn not_utf8(file: &str, bytes: &[u8], line: u64, spec: HeaderSpec<'_>) -> TableE
         let Record { cells, .. } = table.rows.iter().find(|row| row.line == line)?;
         table.columns.get(cells.iter().position(is_damaged)?)
     });
-    field_error(file, line, field.map_or("", String::as_str), Wrong::NotText)
+    field_error(
+        file,
+        line,
+        field.map_or("", String::as_str),
+        FieldError::NotText,
+    )
 }
 
 impl<'a> Row<'a> {
@@ -345,7 +350,7 @@ impl<'a> Row<'a> {
     }
 
     /// The count in the column with this index, with the decimal mark that the file's separator implies.
-    pub fn count_at(self, column: usize) -> Result<u64, Wrong> {
+    pub fn count_at(self, column: usize) -> Result<u64, FieldError> {
         let mark = self.implied_decimal_mark().unwrap_or_default();
         parse_count(self.cell(column), mark)
     }
@@ -362,7 +367,7 @@ impl<'a> Row<'a> {
     /// A name for people, such as that of a county or candidate.
     pub fn name(self, field: &str) -> Result<String, TableError> {
         let name = |text| caucus::parse_name(&self.unwrapped(text));
-        self.parse(field, name, Wrong::NotAName)
+        self.parse(field, name, FieldError::NotAName)
     }
 
     /// A number of delegates that is at least `minimum`.
@@ -370,7 +375,7 @@ impl<'a> Row<'a> {
         let number = self.count(field)?;
         Delegates::new(number)
             .filter(|_| number >= minimum)
-            .ok_or_else(|| self.wrong(field, Wrong::NotDelegates(self.text(field).to_owned())))
+            .ok_or_else(|| self.wrong(field, FieldError::NotDelegates(self.text(field).to_owned())))
     }
 
     /// Parses a field. If `parse` returns nothing, `wrong` makes an error from the field's text.
@@ -378,7 +383,7 @@ impl<'a> Row<'a> {
         self,
         field: &str,
         parse: impl FnOnce(&'a str) -> P,
-        wrong: fn(String) -> Wrong,
+        wrong: fn(String) -> FieldError,
     ) -> Result<T, TableError> {
         let text = self.text(field);
         let value = parse(text).into_iter().next();
@@ -386,24 +391,24 @@ impl<'a> Row<'a> {
     }
 
     /// This row's error at a field.
-    pub fn wrong(self, field: &str, wrong: Wrong) -> TableError {
+    pub fn wrong(self, field: &str, wrong: FieldError) -> TableError {
         self.table.field_error(self.line, field, wrong)
     }
 }
 
 /// Reads a count. Leading zeros are accepted, because spreadsheets write them.
-fn parse_count(text: &str, mark: DecimalMark) -> Result<u64, Wrong> {
+fn parse_count(text: &str, mark: DecimalMark) -> Result<u64, FieldError> {
     let unsigned = text.strip_prefix(['-', '\u{2212}']);
     if unsigned.is_some_and(|text| whole_digits(text, mark).is_some()) {
-        return Err(Wrong::Negative(text.to_owned()));
+        return Err(FieldError::Negative(text.to_owned()));
     }
     let digits = whole_digits(text, mark).ok_or_else(|| {
         if has_exponent(text) && text::without_exponent(text).is_none() {
-            Wrong::Exponent(text.to_owned())
+            FieldError::Exponent(text.to_owned())
         } else {
-            Wrong::NotACount(text.to_owned())
+            FieldError::NotACount(text.to_owned())
         }
     })?;
     let count = digits.parse().ok().filter(|count| *count <= MAX_WRITTEN);
-    count.ok_or_else(|| Wrong::TooLarge(text.to_owned()))
+    count.ok_or_else(|| FieldError::TooLarge(text.to_owned()))
 }

@@ -18,7 +18,7 @@ use caucus::{
     Cell, ColumnId, ContestId, County, CountyId, CountyWorth, Delegation, GroupId, Kind, Method,
     Needs, Roster, Rules, SheetId, TOKEN_MAX, Unit, UnitId, Worksheet,
 };
-use release::{NightCount, ReleaseError, Row, State, Table, Wrong, table_in};
+use release::{FieldError, NightCount, ReleaseError, Row, State, Table, table_in};
 
 /// Whether a folder contains files of this kind.
 pub(crate) fn has_contests(folder: &Path) -> bool {
@@ -77,7 +77,7 @@ struct ListedContest {
 fn contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
     let mut contests: Vec<ListedContest> = Vec::new();
     for row in table.rows() {
-        let id = row.parse("contest", ContestId::parse, Wrong::NotAContest)?;
+        let id = row.parse("contest", ContestId::parse, FieldError::NotAContest)?;
         if contests.iter().all(|contest| contest.id != id) {
             let (name, groups) = (row.name("name")?, BTreeMap::new());
             let method = method(row)?;
@@ -92,7 +92,7 @@ fn contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
         let candidate = row.name("candidate")?;
         for contest in contests.iter_mut().filter(|contest| contest.id == id) {
             if contest.groups.values().any(|known| *known == candidate) {
-                return Err(row.wrong("candidate", Wrong::Twice(candidate)));
+                return Err(row.wrong("candidate", FieldError::Twice(candidate)));
             }
             let max_length = TOKEN_MAX.saturating_sub(id.as_str().len() + 1);
             let group = new_id(&candidate, max_length, |id| contest.groups.contains_key(id));
@@ -168,10 +168,10 @@ fn roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets),
         let is_taken = |id: &str| counties.values().any(|known| known.as_str() == id);
         let id = counties.get(&county).cloned();
         let id = id.or_else(|| CountyId::parse(&new_id(&county, TOKEN_MAX, is_taken)).ok());
-        let id = row.parse("county", |_| id, Wrong::NotAName)?;
+        let id = row.parse("county", |_| id, FieldError::NotAName)?;
         counties.insert(county, id.clone());
         let unit = Unit {
-            id: row.parse("precinct_id", UnitId::parse, Wrong::NotAnId)?,
+            id: row.parse("precinct_id", UnitId::parse, FieldError::NotAnId)?,
             kind: Kind::Precinct {
                 county: id,
                 size: (!row.text("voters").is_empty())
@@ -182,7 +182,7 @@ fn roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets),
             name: row.name("precinct")?,
         };
         if let Some(earlier) = units.insert(unit.id.clone(), unit) {
-            return Err(row.wrong("precinct_id", Wrong::Twice(earlier.id.to_string())));
+            return Err(row.wrong("precinct_id", FieldError::Twice(earlier.id.to_string())));
         }
     }
     let counties = counties.into_iter().map(|(name, id)| County {
@@ -202,7 +202,7 @@ fn contests_of(row: Row<'_>, contests: &[ListedContest]) -> Result<BTreeSet<usiz
     }
     let index = |id: &str| {
         let index = contests.iter().position(|it| it.id.as_str() == id);
-        index.ok_or_else(|| row.wrong("contests", Wrong::NotAContest(id.to_owned())))
+        index.ok_or_else(|| row.wrong("contests", FieldError::NotAContest(id.to_owned())))
     };
     contest_ids.split_whitespace().map(index).collect()
 }
@@ -257,9 +257,9 @@ impl<'a> Figures<'a> {
         let (unit, part) = self.subject(row)?;
         let candidate = row.name("candidate")?;
         let group = part.groups().iter().find(|group| group.name == candidate);
-        let group = row.parse("candidate", |_| group, Wrong::UnknownGroup)?;
+        let group = row.parse("candidate", |_| group, FieldError::UnknownGroup)?;
         match self.store_figure(row, (unit, part), "votes", Some(&group.id))? {
-            Some(_) => Err(row.wrong("candidate", Wrong::GroupTwice(candidate))),
+            Some(_) => Err(row.wrong("candidate", FieldError::GroupTwice(candidate))),
             None => Ok(()),
         }
     }
@@ -268,13 +268,13 @@ impl<'a> Figures<'a> {
         let subject = self.subject(row)?;
         if self.store_figure(row, subject, "rejected", None)?.is_some() {
             let contest = row.text("contest").to_owned();
-            return Err(row.wrong("contest", Wrong::GroupTwice(contest)));
+            return Err(row.wrong("contest", FieldError::GroupTwice(contest)));
         }
         let here = row.count("ballots")?;
         match self.store_figure(row, subject, "ballots", None)? {
             Some(before) if before != here => {
                 let (here, before) = (here.to_string(), before.to_string());
-                Err(row.wrong("ballots", Wrong::OtherAttendance { here, before }))
+                Err(row.wrong("ballots", FieldError::OtherAttendance { here, before }))
             }
             Some(_) | None => Ok(()),
         }
@@ -283,13 +283,16 @@ impl<'a> Figures<'a> {
     /// A row's precinct and contest.
     fn subject(&self, row: Row<'_>) -> Result<(&'a UnitId, &'a Rules), ReleaseError> {
         let unit = |id| self.roster.unit(&UnitId::parse(id).ok()?);
-        let unit = row.parse("precinct_id", unit, Wrong::UnknownUnit)?;
+        let unit = row.parse("precinct_id", unit, FieldError::UnknownUnit)?;
         let sheet = self.rules.of_unit(unit);
         let part = |id| match ContestId::parse(id)? {
             id if sheet.has_contests() => sheet.part(id).map(AsRef::as_ref),
             id => (Some(id) == self.first_contest).then_some(sheet),
         };
-        Ok((&unit.id, row.parse("contest", part, Wrong::NotOnSheet)?))
+        Ok((
+            &unit.id,
+            row.parse("contest", part, FieldError::NotOnSheet)?,
+        ))
     }
 
     /// Stores the figure of a field in the column of the same name. Returns the cell's earlier figure.
@@ -300,7 +303,7 @@ impl<'a> Figures<'a> {
         field: &str,
         group: Option<&GroupId>,
     ) -> Result<Option<u64>, ReleaseError> {
-        let column = row.parse(field, |_| ColumnId::parse(field), Wrong::NotAnId)?;
+        let column = row.parse(field, |_| ColumnId::parse(field), FieldError::NotAnId)?;
         let group = group.cloned();
         let cell = part.whole_cell(&Cell { column, group });
         let cells = self.units.entry(unit).or_default();

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use spreadsheet::{Row, Table, TableError, Wrong};
+use spreadsheet::{FieldError, Row, Table, TableError};
 
 use super::files::name_of;
 use super::sums::has_sum_label;
@@ -19,7 +19,10 @@ pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableErr
         let position = index.find(row, &votes.precincts);
         match position.and_then(|position| votes.precincts.get_mut(position)) {
             Some(precinct) if precinct.turnout.is_some() => {
-                return Err(row.wrong("", Wrong::Twice(precinct.row.text("precinct").to_owned())));
+                return Err(row.wrong(
+                    "",
+                    FieldError::Twice(precinct.row.text("precinct").to_owned()),
+                ));
             }
             Some(precinct) => precinct.turnout = Some(turnout(row)?),
             None if has_sum_label(row) => sum_lines.push(row.line()),

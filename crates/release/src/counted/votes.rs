@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use spreadsheet::{Row, Table, TableError, Wrong};
+use spreadsheet::{FieldError, Row, Table, TableError};
 use text::words;
 
 use super::files::name_of;
@@ -64,7 +64,7 @@ impl<'a> VotesFile<'a> {
             let candidate = row.text("candidate");
             let votes = (row, row.count("votes")?);
             if precinct.votes.insert(name_key(candidate), votes).is_some() {
-                return Err(row.wrong("candidate", Wrong::GroupTwice(candidate.to_owned())));
+                return Err(row.wrong("candidate", FieldError::GroupTwice(candidate.to_owned())));
             }
         }
         Ok(Self {

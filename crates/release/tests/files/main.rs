@@ -13,7 +13,7 @@ use std::fs;
 use std::path::Path;
 
 use caucus::{Alignments, Rules, UnitId};
-use release::{Places, ReleaseError, Series, Sheets, Snapshot, Wrong, snapshot_files};
+use release::{FieldError, Places, ReleaseError, Series, Sheets, Snapshot, snapshot_files};
 use tempfile::TempDir;
 
 const RULES: &str = "\
@@ -106,7 +106,7 @@ fn read(dir: &Path) -> Result<(Places, Series), ReleaseError> {
 
 /// The error for a changed file, without the file's name, and what is wrong. Every error text ends
 /// with advice.
-fn refused(file: &str, from: &str, to: &str) -> (String, Wrong) {
+fn refused(file: &str, from: &str, to: &str) -> (String, FieldError) {
     let dir = folder(file, from, to);
     let error = read(dir.path()).unwrap_err();
     let text = error.to_string();
@@ -118,7 +118,7 @@ fn refused(file: &str, from: &str, to: &str) -> (String, Wrong) {
 }
 
 /// The kind of error in a field.
-fn wrong(error: ReleaseError) -> Wrong {
+fn wrong(error: ReleaseError) -> FieldError {
     let field = match error {
         ReleaseError::Field { wrong, .. } => Some(wrong),
         ReleaseError::Unreadable { .. }
@@ -295,7 +295,7 @@ fn a_count_above_attendance_is_refused() {
         )
     };
     let (said, wrong) = refused("snapshots/01_first.csv", FIRST, &with("21"));
-    let above = Wrong::AboveAttendance {
+    let above = FieldError::AboveAttendance {
         count: 22,
         attendees: 21,
     };
@@ -323,7 +323,7 @@ fn bytes_that_are_no_text_are_refused_at_their_field() {
     let error = read(dir.path()).unwrap_err();
     let said = error.to_string();
     assert!(said.contains("line 4, field `candidate`"), "{said}");
-    assert_eq!(wrong(error), Wrong::NotText);
+    assert_eq!(wrong(error), FieldError::NotText);
 }
 
 #[test]

@@ -10,7 +10,7 @@ pub(super) struct Body {
     /// All its cells are empty if no header was found.
     pub(super) header: Record,
     /// How many of its names are known exactly.
-    pub(super) exact_hits: usize,
+    pub(super) exact_names: usize,
     pub(super) rows: Vec<Record>,
 }
 
@@ -32,7 +32,7 @@ impl Body {
         Self {
             skipped: skipped.map(|(first, last)| (first.line, last.line)),
             header,
-            exact_hits: found_header.map_or(0, |header| header.exact_hits),
+            exact_names: found_header.map_or(0, |header| header.exact_names),
             rows,
         }
     }

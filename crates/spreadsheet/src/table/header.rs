@@ -27,7 +27,7 @@ pub(super) struct Header {
     /// Its index among the records.
     pub(super) index: usize,
     /// How many of its names are known exactly.
-    pub(super) exact_hits: usize,
+    pub(super) exact_names: usize,
     /// How many names it has.
     name_count: usize,
 }
@@ -43,7 +43,7 @@ impl Header {
 
     /// The larger, the likelier.
     pub(super) const fn rank(self) -> (usize, usize) {
-        (self.exact_hits, self.name_count)
+        (self.exact_names, self.name_count)
     }
 
     fn from_row(index: usize, records: &[Record], matcher: HeaderMatcher<'_>) -> Option<Self> {
@@ -56,11 +56,11 @@ impl Header {
             other_rows.any(|other| other.cells.get(column).is_some_and(|it| it == cell))
         };
         let is_exact = |(_, cell): &(usize, &str)| matcher(cell) == Some(Likeness::Exact);
-        let exact_hits = || record.values().filter(is_exact);
+        let exact_names = || record.values().filter(is_exact);
         let name_count = record.values().count();
         let is_data = |value: (usize, &str)| is_number(value.1) || is_repeated(&value);
         let has_data = record.values().any(is_data);
-        let is_header = match exact_hits().filter(|value| !is_repeated(value)).count() {
+        let is_header = match exact_names().filter(|value| !is_repeated(value)).count() {
             0 => {
                 let mut rows_above = records.iter().take(index);
                 !has_data
@@ -72,7 +72,7 @@ impl Header {
         };
         is_header.then(|| Self {
             index,
-            exact_hits: exact_hits().count(),
+            exact_names: exact_names().count(),
             name_count,
         })
     }

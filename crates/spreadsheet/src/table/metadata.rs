@@ -32,17 +32,17 @@ pub(super) struct SheetMetadata {
     /// The codes of formats that add zeros, where the library does not give them.
     pub(super) formats: BTreeMap<Position, String>,
     /// For each topic the first changed value, and how many there are.
-    changed: BTreeMap<Topic, (Position, String, usize)>,
+    changed: BTreeMap<WarningTopic, (Position, String, usize)>,
 }
 
 /// A warning that depends on the names of the columns.
 pub(super) struct PendingWarning {
-    topic: Topic,
+    topic: WarningTopic,
     text: String,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Topic {
+enum WarningTopic {
     Sheet,
     /// The numbers in the column with this index.
     Numbers(usize),
@@ -51,22 +51,27 @@ enum Topic {
 }
 
 impl SheetMetadata {
-    /// Notes a number if its format shows it with zeros or dashes that the value lacks.
-    pub(super) fn note_number(&mut self, position: Position, number: &str, format: Option<&str>) {
+    /// Records a number if its format shows it with zeros or dashes that the value lacks.
+    pub(super) fn record_number_format(
+        &mut self,
+        position: Position,
+        number: &str,
+        format: Option<&str>,
+    ) {
         let format = format.or_else(|| self.formats.get(&position).map(String::as_str));
         if let Some(formatted) = format.and_then(|format| apply_format(number, format)) {
             let text = format!("`{formatted}` is read as `{number}`, without its format");
-            self.record_change(Topic::Numbers(position.1), position, text);
+            self.record_change(WarningTopic::Numbers(position.1), position, text);
         }
     }
 
-    /// Notes a time, which a spreadsheet also makes of a code such as `3:02`.
-    pub(super) fn note_time(&mut self, position: Position, time: &str) {
+    /// Records a time, which a spreadsheet also makes of a code such as `3:02`.
+    pub(super) fn record_time(&mut self, position: Position, time: &str) {
         let text = format!("the value is read as the time `{time}`");
-        self.record_change(Topic::Times(position.1), position, text);
+        self.record_change(WarningTopic::Times(position.1), position, text);
     }
 
-    fn record_change(&mut self, topic: Topic, position: Position, text: String) {
+    fn record_change(&mut self, topic: WarningTopic, position: Position, text: String) {
         let (_, _, count) = self.changed.entry(topic).or_insert((position, text, 0));
         *count = count.saturating_add(1);
     }
@@ -88,7 +93,7 @@ impl SheetMetadata {
             formula_warning,
         ];
         let of_sheet = of_sheet.into_iter().flatten().map(|text| PendingWarning {
-            topic: Topic::Sheet,
+            topic: WarningTopic::Sheet,
             text,
         });
         let changed = self.changed.into_iter();
@@ -130,22 +135,24 @@ impl PendingWarning {
         let name = |column: usize| header.cell(column);
         let is_read = |column: usize| name(column).is_empty() || matcher(name(column)).is_some();
         let is_relevant = match self.topic {
-            Topic::Sheet => true,
-            Topic::Numbers(column) => is_read(column),
-            Topic::Times(column) => is_read(column) && !has_any(&words(name(column)), TIME_WORDS),
+            WarningTopic::Sheet => true,
+            WarningTopic::Numbers(column) => is_read(column),
+            WarningTopic::Times(column) => {
+                is_read(column) && !has_any(&words(name(column)), TIME_WORDS)
+            }
         };
         is_relevant.then(|| format!("sheet `{sheet}`, {}", self.text))
     }
 }
 
 /// Whether the code of a format has only zeros, dashes and a point, as `0000`, `00\-00` and `0.00` do.
-pub(super) fn is_padding(format: &str) -> bool {
+pub(super) fn is_padding_format(format: &str) -> bool {
     (2..=MAX_FORMAT_CODE).contains(&format.len()) && format.chars().all(|it| "0.-\\\"".contains(it))
 }
 
 /// A number as its format shows it. `None` if it shows the same digits, or a count with decimals that are zero.
 fn apply_format(number: &str, format: &str) -> Option<String> {
-    if !is_padding(format) || number.starts_with('-') {
+    if !is_padding_format(format) || number.starts_with('-') {
         return None;
     }
     let format = format.replace(['\\', '"'], "");

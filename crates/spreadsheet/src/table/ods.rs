@@ -4,7 +4,7 @@
 use quick_xml::events::{BytesStart, Event};
 
 use super::limits::{Archive, Budget, MAX_COLUMNS, MAX_ROWS, MAX_SHEETS, check_limit};
-use super::metadata::{Position, SheetMetadata, is_padding};
+use super::metadata::{Position, SheetMetadata, is_padding_format};
 use super::xml::{attribute, each_event};
 use crate::error::{Limit, WorkbookError};
 
@@ -60,7 +60,7 @@ pub(super) fn scan(
                 check_limit(sheets.len(), MAX_SHEETS, Limit::Sheets)?;
             }
         } else if let Event::Text(text) = event {
-            sheet.note_format(text);
+            sheet.record_format(text);
         }
         Ok(budget.spend(0, event.len().saturating_mul(sheet.cell_copies))?)
     })?;
@@ -141,12 +141,12 @@ impl SheetScan {
     }
 
     /// A cell has the text that it shows. With a zero for each digit, that is the code of its format.
-    fn note_format(&mut self, text: &str) {
+    fn record_format(&mut self, text: &str) {
         if let Some((position, value)) = &self.current_number
             && value != text
         {
             let code = text.replace(|character: char| character.is_ascii_digit(), "0");
-            if is_padding(&code) {
+            if is_padding_format(&code) {
                 self.metadata.formats.insert(*position, code);
             }
         }

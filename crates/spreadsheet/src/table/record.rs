@@ -64,7 +64,7 @@ impl Record {
 }
 
 /// The records of a text whose lines end in LF, each with the line in which it begins.
-pub(super) fn records(
+pub(super) fn csv_records(
     text: &str,
     separator: u8,
 ) -> impl Iterator<Item = Result<Record, csv::Error>> {
@@ -83,14 +83,14 @@ pub(super) fn records(
         let rest = text.as_bytes().iter().skip(byte_offset);
         let empty_lines = rest.take_while(|byte| **byte == b'\n').count();
         let line = line.saturating_add(u64::try_from(empty_lines).unwrap_or(u64::MAX));
-        let cells = record.iter().map(cell).collect();
+        let cells = record.iter().map(clean_cell).collect();
         Ok(Record::new(line, cells))
     })
 }
 
 /// The value of a cell, without the spaces around it and without `="…"`, which keeps a spreadsheet from
 /// turning a text such as `02` into a number.
-pub(super) fn cell(text: &str) -> String {
+pub(super) fn clean_cell(text: &str) -> String {
     let text = text.trim();
     // Nearly all cells are plain, and normalising them would take most of the time.
     let text = if text.is_ascii() && !text.contains('\t') {

@@ -6,10 +6,10 @@ use text::DecimalMark;
 
 use super::body::Body;
 use super::header::{Header, HeaderMatcher, MAX_HEADER_ROWS};
-use super::joined::join;
+use super::join_sheets::join;
 use super::limits::{self, MAX_COLUMNS, check_limit};
-use super::record::{Record, records};
-use super::workbook::{Workbook, WorkbookSheet, sheet_list, warnings};
+use super::record::{Record, csv_records};
+use super::workbook::{Workbook, WorkbookSheet, sheet_list, sheet_warnings};
 use crate::error::{Limit, WorkbookError};
 
 /// The separators that spreadsheets use: usually a comma, a semicolon in countries with decimal commas,
@@ -40,11 +40,11 @@ pub(super) enum Source {
 
 impl Source {
     /// The separator that gives the best header, or else the most values. Fails if the text is too large.
-    pub(super) fn separator(text: &str, matcher: HeaderMatcher<'_>) -> Result<u8, Limit> {
+    pub(super) fn detect_separator(text: &str, matcher: HeaderMatcher<'_>) -> Result<u8, Limit> {
         let start = text.get(..text.floor_char_boundary(HEAD_BYTES));
         let mut ranks = Vec::new();
         for separator in SEPARATORS {
-            let first_rows = filled_records(start.unwrap_or(text), separator);
+            let first_rows = non_blank_records(start.unwrap_or(text), separator);
             let first_rows: Vec<Record> = first_rows.take(MAX_HEADER_ROWS).flatten().collect();
             let width = first_rows.iter().map(|row| row.cells.len()).max();
             check_limit(width.unwrap_or(0), MAX_COLUMNS, Limit::Columns)?;
@@ -61,18 +61,18 @@ impl Source {
         Ok(separator)
     }
 
-    /// Splits a text at the separator that [`Self::separator`] gave.
-    pub(super) fn csv(
+    /// Splits a text at the separator that [`Self::detect_separator`] gave.
+    pub(super) fn from_csv(
         text: &str,
         separator: u8,
         matcher: HeaderMatcher<'_>,
     ) -> Result<(Self, Body), csv::Error> {
-        let records: Result<Vec<Record>, csv::Error> = filled_records(text, separator).collect();
+        let records: Result<Vec<Record>, csv::Error> = non_blank_records(text, separator).collect();
         Ok((Self::Csv { separator }, Body::new(records?, matcher)))
     }
 
     /// Takes the chosen sheet, all sheets, or the one with the best header.
-    pub(super) fn workbook(
+    pub(super) fn from_workbook(
         bytes: &[u8],
         sheet_name: Option<&str>,
         matcher: HeaderMatcher<'_>,
@@ -125,8 +125,11 @@ impl Source {
     }
 }
 
-fn filled_records(text: &str, separator: u8) -> impl Iterator<Item = Result<Record, csv::Error>> {
-    records(text, separator).filter(|it| !it.as_ref().is_ok_and(Record::is_blank))
+fn non_blank_records(
+    text: &str,
+    separator: u8,
+) -> impl Iterator<Item = Result<Record, csv::Error>> {
+    csv_records(text, separator).filter(|it| !it.as_ref().is_ok_and(Record::is_blank))
 }
 
 fn is_same_name(one: &str, other: &str) -> bool {
@@ -140,7 +143,7 @@ fn choose_sheet(
     matcher: HeaderMatcher<'_>,
 ) -> Result<(String, Body, Vec<String>), WorkbookError> {
     let rank = |sheet: &WorkbookSheet| {
-        Header::find(&sheet.records, matcher).map(|header| header.exact_hits)
+        Header::find(&sheet.records, matcher).map(|header| header.exact_names)
     };
     let best_rank = sheets.iter().filter_map(rank).max();
     let (matches, other_sheets): (Vec<WorkbookSheet>, Vec<WorkbookSheet>) =
@@ -162,6 +165,6 @@ fn choose_sheet(
         let (name, other_sheets) = (&sheet.name, names(&other_sheets));
         messages.push(format!("read the sheet `{name}`, and not {other_sheets}"));
     }
-    messages.extend(warnings(&sheet.name, &sheet.pending, &body, matcher));
+    messages.extend(sheet_warnings(&sheet.name, &sheet.pending, &body, matcher));
     Ok((sheet.name, body, messages))
 }

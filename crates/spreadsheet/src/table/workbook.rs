@@ -14,7 +14,7 @@ use super::body::Body;
 use super::header::HeaderMatcher;
 use super::limits::{self, Budget, MAX_CELLS, MAX_COLUMNS, check_limit};
 use super::metadata::{PendingWarning, Position, SheetMetadata, short_list};
-use super::record::{Record, cell};
+use super::record::{Record, clean_cell};
 use super::{ods, xls, xlsx};
 use crate::error::{Limit, WorkbookError};
 
@@ -46,7 +46,7 @@ impl Workbook {
 }
 
 /// The warnings about a sheet that is read.
-pub(super) fn warnings(
+pub(super) fn sheet_warnings(
     name: &str,
     pending: &[PendingWarning],
     body: &Body,
@@ -80,7 +80,7 @@ fn read(bytes: &[u8]) -> Result<Workbook, WorkbookError> {
             return Err(WorkbookError::Damaged);
         }
         if has_cells {
-            let records = records(&mut reader, &name, &mut metadata, &mut budget)?;
+            let records = read_records(&mut reader, &name, &mut metadata, &mut budget)?;
             workbook.sheets.push(WorkbookSheet {
                 name,
                 number,
@@ -118,7 +118,7 @@ fn open(bytes: &[u8]) -> Result<(OpenWorkbook<'_>, Vec<SheetMetadata>), Workbook
 }
 
 /// The rows with a value, by their index.
-fn records(
+fn read_records(
     reader: &mut OpenWorkbook<'_>,
     sheet: &str,
     metadata: &mut SheetMetadata,
@@ -128,14 +128,14 @@ fn records(
     each_cell(reader, sheet, |(row, column), value, format_code| {
         let text = cell_text(value);
         budget.spend(0, text.len())?;
-        let text = cell(&text);
+        let text = clean_cell(&text);
         if text.is_empty() {
             return Ok(());
         }
         if matches!(value, Data::Int(_) | Data::Float(_)) {
-            metadata.note_number((row, column), &text, format_code);
+            metadata.record_number_format((row, column), &text, format_code);
         } else if matches!(value, Data::DateTime(_) | Data::DurationIso(_)) && text.contains(':') {
-            metadata.note_time((row, column), &text);
+            metadata.record_time((row, column), &text);
         }
         budget.spend_rows(usize::from(!rows.contains_key(&row)))?;
         let line = u64::try_from(row.saturating_add(1)).map_err(WorkbookError::damaged)?;
@@ -151,13 +151,13 @@ fn records(
         widen(&mut record.cells, width, budget)?;
     }
     for range in &metadata.merged {
-        extend_down(&mut rows, *range, budget)?;
+        fill_merged_cells(&mut rows, *range, budget)?;
     }
     Ok(rows)
 }
 
 /// Gives the name in a merged cell to all rows beside it. A number stays in the first, so that it is counted once.
-fn extend_down(
+fn fill_merged_cells(
     records: &mut BTreeMap<usize, Record>,
     ((top, column), (bottom, _)): (Position, Position),
     budget: &mut Budget,

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::io::{Cursor, Read as _};
 
 use super::limits::{Budget, MAX_SHEETS, check_limit, read_limit};
-use super::metadata::{Position, SheetMetadata, is_padding};
+use super::metadata::{Position, SheetMetadata, is_padding_format};
 use super::xls_strings::{read_u16, read_u32, string_lengths};
 use crate::error::{Limit, WorkbookError};
 
@@ -45,7 +45,7 @@ const RECORD_BYTES: usize = 8 << 10;
 
 /// What the sheets share.
 #[derive(Default)]
-struct Globals {
+struct WorkbookGlobals {
     /// Where each sheet begins in the stream.
     sheets: Vec<usize>,
     string_lengths: Vec<usize>,
@@ -58,7 +58,7 @@ struct Globals {
 /// The metadata of all sheets, in their order.
 pub(super) fn scan(bytes: &[u8]) -> Result<Vec<SheetMetadata>, WorkbookError> {
     let stream = workbook_stream(bytes).map_err(WorkbookError::damaged)?;
-    let globals = Globals::read(&stream)?;
+    let globals = WorkbookGlobals::read(&stream)?;
     let mut budget = Budget::default();
     let mut sheets = Vec::new();
     for start in &globals.sheets {
@@ -87,7 +87,7 @@ fn records(mut stream: &[u8]) -> impl Iterator<Item = (usize, &[u8])> {
     })
 }
 
-impl Globals {
+impl WorkbookGlobals {
     fn read(stream: &[u8]) -> Result<Self, WorkbookError> {
         let (mut globals, mut budget) = (Self::default(), Budget::default());
         globals.formats.insert(2, "0.00".to_owned());
@@ -122,7 +122,7 @@ impl Globals {
     fn add_format(&mut self, number: usize, code: &[u8]) {
         let bytes = code.iter().filter(|byte| **byte != 0);
         let code: String = bytes.map(|byte| char::from(*byte)).collect();
-        if is_padding(&code) {
+        if is_padding_format(&code) {
             self.formats.insert(number, code);
         } else {
             self.formats.remove(&number);
@@ -146,8 +146,8 @@ impl Globals {
                     // The library writes a shared formula out for each cell whose first token refers to it.
                     let is_sharing = kind == FORMULA && body.get(22) == Some(&1);
                     sharing_cells = sharing_cells.saturating_add(usize::from(is_sharing));
-                    self.measure(kind, body, budget)?;
-                    self.note_metadata(kind, body, &mut metadata);
+                    self.charge_budget(kind, body, budget)?;
+                    self.record_metadata(kind, body, &mut metadata);
                 }
             }
         }
@@ -156,7 +156,7 @@ impl Globals {
     }
 
     /// The library copies a shared string into each cell, and reserves the length that a text declares.
-    fn measure(&self, kind: usize, body: &[u8], budget: &mut Budget) -> Result<(), Limit> {
+    fn charge_budget(&self, kind: usize, body: &[u8], budget: &mut Budget) -> Result<(), Limit> {
         match kind {
             NUMBER | SHORT_NUMBER | BOOLEAN | FORMULA => budget.spend(1, 0),
             NUMBERS => budget.spend(body.len().saturating_sub(6) / 6, 0),
@@ -170,22 +170,24 @@ impl Globals {
         }
     }
 
-    fn note_metadata(&self, kind: usize, body: &[u8], metadata: &mut SheetMetadata) {
+    fn record_metadata(&self, kind: usize, body: &[u8], metadata: &mut SheetMetadata) {
         let (first, second) = (read_u16(body, 0), read_u16(body, 2));
         match kind {
             ROW if read_u16(body, 12) & 0x20 != 0 => metadata.hidden_rows.push((first, first)),
             COLUMNS if read_u16(body, 8) & 0x01 != 0 => {
                 metadata.hidden_columns.push((first, second));
             }
-            NUMBER | SHORT_NUMBER => self.note_format((first, second), read_u16(body, 4), metadata),
+            NUMBER | SHORT_NUMBER => {
+                self.record_format((first, second), read_u16(body, 4), metadata)
+            }
             FORMULA => {
                 metadata.formulas.push((first, second));
-                self.note_format((first, second), read_u16(body, 4), metadata);
+                self.record_format((first, second), read_u16(body, 4), metadata);
             }
             NUMBERS => {
                 let numbers = bytes_from(body, 4).chunks(6).filter(|it| it.len() == 6);
                 for (column, number) in (second..).zip(numbers) {
-                    self.note_format((first, column), read_u16(number, 0), metadata);
+                    self.record_format((first, column), read_u16(number, 0), metadata);
                 }
             }
             MERGED => {
@@ -198,7 +200,7 @@ impl Globals {
         }
     }
 
-    fn note_format(&self, position: Position, style: usize, metadata: &mut SheetMetadata) {
+    fn record_format(&self, position: Position, style: usize, metadata: &mut SheetMetadata) {
         if let Some(code) = self.styles.get(style).and_then(|it| self.formats.get(it)) {
             metadata.formats.insert(position, code.clone());
         }

@@ -10,8 +10,8 @@ use super::header::{HeaderMatcher, normalize};
 use super::limits::Budget;
 use super::metadata::PendingWarning;
 use super::one_line;
-use super::record::{Record, cell};
-use super::workbook::{WorkbookSheet, sheet_list, warnings};
+use super::record::{Record, clean_cell};
+use super::workbook::{WorkbookSheet, sheet_list, sheet_warnings};
 use crate::error::{Limit, WorkbookError};
 
 /// The name of the added last column, which has each row's sheet.
@@ -46,7 +46,7 @@ pub(super) fn join(
         format!(
             "joined {} and added the column `{SHEET_COLUMN}`; a line such as {} is row {row} of sheet {}, `{}`",
             sheet_list(tables.iter().map(|it| &it.name)),
-            last.line(row, stride),
+            last.joined_line(row, stride),
             last.number,
             last.name
         )
@@ -63,7 +63,12 @@ pub(super) fn join(
         ));
     }
     for sheet in &tables {
-        messages.extend(warnings(&sheet.name, &sheet.pending, &sheet.body, matcher));
+        messages.extend(sheet_warnings(
+            &sheet.name,
+            &sheet.pending,
+            &sheet.body,
+            matcher,
+        ));
     }
     Ok((stack_sheets(tables, stride)?, messages))
 }
@@ -82,12 +87,12 @@ impl SheetTable {
         }
     }
 
-    const fn line(&self, row: u64, stride: u64) -> u64 {
+    const fn joined_line(&self, row: u64, stride: u64) -> u64 {
         self.number.saturating_mul(stride).saturating_add(row)
     }
 
     /// The indexes of so many columns, in an order that is the same for all sheets with these names.
-    fn order(&self, width: usize) -> Vec<usize> {
+    fn column_order(&self, width: usize) -> Vec<usize> {
         let mut order: Vec<usize> = (0..width).collect();
         order.sort_by_cached_key(|column| column_key(self.body.header.cell(*column)));
         order
@@ -107,7 +112,7 @@ fn usual_columns(tables: &[SheetTable]) -> Option<Vec<String>> {
     let named = tables.iter().filter(|sheet| !sheet.columns.is_empty());
     let best = named.min_by_key(|sheet| {
         let counts = counts.get(&sheet.columns.as_slice()).copied();
-        Reverse((sheet.body.exact_hits > 0, counts, sheet.body.exact_hits))
+        Reverse((sheet.body.exact_names > 0, counts, sheet.body.exact_names))
     });
     best.map(|sheet| sheet.columns.clone())
 }
@@ -127,10 +132,12 @@ fn line_stride(tables: &[SheetTable]) -> u64 {
 fn stack_sheets(tables: Vec<SheetTable>, stride: u64) -> Result<Body, Limit> {
     let widths = tables.iter().map(|sheet| sheet.body.header.cells.len());
     let width = widths.max().unwrap_or(0);
-    let (mut header, target_order, exact_hits) = match tables.first() {
-        Some(it @ SheetTable { body, .. }) => {
-            (body.header.cells.clone(), it.order(width), body.exact_hits)
-        }
+    let (mut header, target_order, exact_names) = match tables.first() {
+        Some(it @ SheetTable { body, .. }) => (
+            body.header.cells.clone(),
+            it.column_order(width),
+            body.exact_names,
+        ),
         None => (Vec::new(), Vec::new(), 0),
     };
     header.resize(width, String::new());
@@ -140,7 +147,7 @@ fn stack_sheets(tables: Vec<SheetTable>, stride: u64) -> Result<Body, Limit> {
         let count = sheet.body.rows.len().saturating_add(1);
         let bytes = count.saturating_mul(sheet.name.len());
         budget.spend(count.saturating_mul(header.len()), bytes)?;
-        let (order, name) = (sheet.order(width), cell(&sheet.name));
+        let (order, name) = (sheet.column_order(width), clean_cell(&sheet.name));
         for mut row in std::mem::take(&mut sheet.body.rows) {
             let mut cells = Vec::with_capacity(header.len());
             cells.resize(width, String::new());
@@ -150,13 +157,13 @@ fn stack_sheets(tables: Vec<SheetTable>, stride: u64) -> Result<Body, Limit> {
                 }
             }
             cells.push(name.clone());
-            rows.push(Record::new(sheet.line(row.line, stride), cells));
+            rows.push(Record::new(sheet.joined_line(row.line, stride), cells));
         }
     }
     Ok(Body {
         skipped: None,
         header: Record::new(1, header),
-        exact_hits,
+        exact_names,
         rows,
     })
 }
