@@ -13,19 +13,19 @@ pub struct NumberedPerson {
     /// The number of the new card.
     pub number: u32,
     /// The holder of the card that ends.
-    pub ends: Option<CardHolder>,
+    pub replaced_holder: Option<CardHolder>,
 }
 
 impl NumberedPerson {
     /// Whether the number passes to a person of another name.
     pub fn is_taken_over(&self) -> bool {
-        let ends = self.ends.as_ref();
-        ends.is_some_and(|holder| !is_same_name(&holder.name, &self.person.name))
+        let holder = self.replaced_holder.as_ref();
+        holder.is_some_and(|holder| !is_same_name(&holder.name, &self.person.name))
     }
 
     /// Names the card that ends.
     pub fn describe_replaced(&self) -> Option<String> {
-        let CardHolder { name, role, .. } = self.ends.as_ref()?;
+        let CardHolder { name, role, .. } = self.replaced_holder.as_ref()?;
         let role = role_name(*role);
         let card = format!("card {} of {name} ({role})", self.number);
         Some(if self.is_taken_over() {
@@ -69,11 +69,11 @@ pub fn assign(
             let why = format!("two people have the number {number}");
             return Err(line_error(person.line, &why));
         }
-        let ends = cards.holders.iter().find(|it| it.number.0 == number);
+        let holder = cards.holders.iter().find(|it| it.number.0 == number);
         new_cards.push(NumberedPerson {
             person,
             number,
-            ends: ends.cloned(),
+            replaced_holder: holder.cloned(),
         });
     }
     Ok(new_cards)

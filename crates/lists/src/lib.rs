@@ -5,13 +5,13 @@ pub mod candidates;
 pub mod card_numbers;
 pub mod chair_file;
 pub mod contest_file;
+mod duplicate_advice;
 mod error;
 pub mod file_kind;
 pub mod import;
 pub mod names;
 pub mod people;
 pub mod precinct_file;
-mod repeats;
 pub mod table;
 
 pub use error::ListError;

@@ -7,11 +7,11 @@ use client_core::cause::causes;
 use spreadsheet::Table;
 
 use crate::contest_file::{ContestFile, ContestsAndSheets};
+use crate::duplicate_advice::ImportAttempt;
 use crate::error::{ListError, Result};
 use crate::import::{
     self, Choice, ColumnKind, Columns, ContestMarks, JoinRows, Night, Precinct, Problem, Reading,
 };
-use crate::repeats::ImportAttempt;
 use crate::table::{
     GuessedColumns, describe_columns, problems_error, read_list, with_sheet_choice,
 };

@@ -14,10 +14,10 @@ use super::Problem;
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
 use super::list::NamedLine;
-use super::outline::outline;
 use super::phone;
 use super::precinct::Precinct;
 use super::precinct_reader::PrecinctReader;
+use super::row_kinds::classify_rows;
 use super::sums;
 use super::unit_index::UnitIndex;
 
@@ -71,15 +71,18 @@ pub fn read_chairs(
     let (mut chairs, mut problems) = (BTreeMap::new(), Vec::new());
     let mut reading = ChairReading::default();
     let reader = PrecinctReader::new(table, columns);
-    let outline = outline(table, columns);
-    let precincts: Vec<Precinct> = outline.iter().map(|it| reader.read_outlined(it)).collect();
-    let sums = sums::separate(&precincts).0;
+    let classified_rows = classify_rows(table, columns);
+    let precincts: Vec<Precinct> = classified_rows
+        .iter()
+        .map(|it| reader.read_classified(it))
+        .collect();
+    let sums = sums::split_off_sums(&precincts).0;
     let sums: BTreeSet<u64> = sums.iter().map(|sum| sum.line).collect();
-    for (outline_row, precinct) in outline.iter().zip(&precincts) {
-        let (row, line) = (outline_row.row, outline_row.row.line());
+    for (classified_row, precinct) in classified_rows.iter().zip(&precincts) {
+        let (row, line) = (classified_row.row, classified_row.row.line());
         let unit = unit_index.find(precinct);
-        let unit = unit.map_err(|why| reader.find_damage(row).unwrap_or(why));
-        if unit.is_err() && outline_row.is_left_out() {
+        let unit = unit.map_err(|why| reader.find_mangled_cell(row).unwrap_or(why));
+        if unit.is_err() && classified_row.is_left_out() {
             reading.left_out.push(line);
             continue;
         }

@@ -72,7 +72,7 @@ impl ColumnKind {
     /// The names of such a column, the likeliest first. A header may have other words next to the names
     /// of the first list, but not next to those of the second.
     #[expect(clippy::too_many_lines, reason = "it is a table")]
-    pub(super) const fn names(self) -> [&'static str; 2] {
+    pub(super) const fn known_names(self) -> [&'static str; 2] {
         match self {
             Self::Name => [
                 "precinct name, pct name, nombre del recinto, nombre recinto, precinct, precincts, recinto, casilla, \
@@ -155,7 +155,7 @@ impl ColumnKind {
 
     /// How much a header looks like the name of such a column.
     pub(super) fn likeness(self, header: &[String]) -> Option<Likeness> {
-        let is_exact = self.fit(header)? < EXTRA_WORDS_PENALTY;
+        let is_exact = self.match_rank(header)? < EXTRA_WORDS_PENALTY;
         Some(if is_exact {
             Likeness::Exact
         } else {
@@ -164,10 +164,10 @@ impl ColumnKind {
     }
 
     /// How well a header fits: the smaller, the better. `None` if it does not.
-    pub(super) fn fit(self, header: &[String]) -> Option<usize> {
+    pub(super) fn match_rank(self, header: &[String]) -> Option<usize> {
         // One stray cell can give a sheet thousands of columns without a name.
         header.first()?;
-        let [partial_names, exact_names] = self.names();
+        let [partial_names, exact_names] = self.known_names();
         let split_names =
             |names: &'static str| names.split(", ").map(|name| name.split_whitespace());
         // Databases write `PRECINCTNAME`.

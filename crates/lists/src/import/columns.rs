@@ -8,7 +8,7 @@ use text::words;
 use super::column_kind::ColumnKind::{self, Contests, County, Id, Name};
 use super::column_kind::header_words;
 use super::night::Night;
-use super::profile::{Profile, has_word};
+use super::profile::{Profile, is_wordlike};
 
 /// A column that a person has chosen.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -57,7 +57,7 @@ impl Choice {
         let kind = County;
         let header = Some(Columns::label(table, sheet_column(table)?));
         let is_county = |column: &Profile<'_>| {
-            column.fit(kind).is_some() && !column.mentions("city town ciudad")
+            column.match_rank(kind).is_some() && !column.header_has("city town ciudad")
         };
         let has_county = overrides.iter().any(|choice| choice.kind == kind)
             || Profile::all(table).iter().any(is_county);
@@ -170,7 +170,7 @@ impl Columns {
     }
 
     /// Whether it was decided that no column has this kind.
-    pub(super) fn is_declined(&self, kind: ColumnKind) -> bool {
+    pub(super) fn is_disabled(&self, kind: ColumnKind) -> bool {
         self.0.get(&kind).is_some_and(Vec::is_empty)
     }
 
@@ -227,7 +227,7 @@ impl Columns {
     pub(super) fn unused_of_kind(&self, kind: ColumnKind, header: &[String]) -> Vec<usize> {
         let is_unused = |index: &usize| !self.uses(*index);
         let matches = header.iter().enumerate();
-        let matches = matches.filter(|(_, name)| kind.fit(&header_words(name)).is_some());
+        let matches = matches.filter(|(_, name)| kind.match_rank(&header_words(name)).is_some());
         matches.map(|(index, _)| index).filter(is_unused).collect()
     }
 
@@ -240,7 +240,7 @@ impl Columns {
 /// Joins the parts of a value that is in several columns.
 pub(super) fn join_cells(parts: impl Iterator<Item = String>) -> String {
     let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
-    let has_words = parts.iter().any(|part| has_word(part));
+    let has_words = parts.iter().any(|part| is_wordlike(part));
     parts.join(if has_words { " " } else { "-" })
 }
 

@@ -9,11 +9,11 @@ use super::candidate_columns::CandidateColumns;
 use super::column_kind::header_words;
 use super::columns::Columns;
 use super::contest::Contest;
-use super::contest_counties::{county_key, locates_contests, split_by_county};
-use super::contest_ids::key;
+use super::contest_counties::{county_key, has_local_contests, split_by_county};
+use super::contest_ids::name_key;
 use super::contest_row::ContestRow;
+use super::contest_warnings::{ParsedRow, column_warnings, seats_warning};
 use super::delegates::DelegateSettings;
-use super::doubts::{ParsedRow, column_warnings, seats_warning};
 use super::winning::{Winning, other_method};
 
 const CODE_HEADINGS: &str = "contest id, contest code, contest number, contest no, race id, office id, office code, id, code, \
@@ -74,7 +74,7 @@ impl ContestColumns {
     pub fn dividing(table: &Table) -> Option<String> {
         let mut headings = table.header().iter().enumerate();
         let (index, _) = headings.find(|(index, heading)| {
-            let cells = table.rows().map(|row| key(row.cell(*index)));
+            let cells = table.rows().map(|row| name_key(row.cell(*index)));
             let contests: BTreeSet<_> = cells.filter(|cell| !cell.is_empty()).collect();
             let is_in = |names| heading_rank(names, heading).is_some();
             (is_in(OFFICE_HEADINGS) || is_in(NAME_HEADINGS) || may_be_contest(heading))
@@ -133,7 +133,7 @@ impl ContestColumns {
             blank: column(BLANK_HEADINGS),
             ..Self::of_one_contest(table, candidate)
         };
-        if !locates_contests(&columns.raw_rows(table)) {
+        if !has_local_contests(&columns.raw_rows(table)) {
             columns.county = None;
         }
         Ok(columns)
@@ -166,7 +166,7 @@ impl ContestColumns {
             delegates = delegates.and(row.parse_delegates()?)?;
         }
         if self.has_vague_threshold {
-            delegates.move_threshold(&mut winning.needs);
+            delegates.take_threshold(&mut winning.needs);
         }
         let mut names = rows.iter().map(|row| row.name.as_str());
         let office = names.find(|it| !it.is_empty());
@@ -293,7 +293,8 @@ impl ContestColumns {
 /// Fills the blank ones among code, name and district from the row above, unless the row begins another contest.
 fn fill_from_above(cells: [String; 3], row_above: &[String; 3]) -> [String; 3] {
     let ([code, name, district], [code_above, name_above, district_above]) = (&cells, row_above);
-    let agrees = |cell: &str, row_above: &str| cell.is_empty() || key(cell) == key(row_above);
+    let agrees =
+        |cell: &str, row_above: &str| cell.is_empty() || name_key(cell) == name_key(row_above);
     if !agrees(code, code_above) || !agrees(name, name_above) {
         cells
     } else if !agrees(district, district_above) {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use text::{has_any, is_among, words};
 
 use super::candidates::is_person_name;
-use super::contest_ids::key;
+use super::contest_ids::name_key;
 use super::contest_row::ContestRow;
 
 /// The candidates of one contest, by the county in their rows.
@@ -13,13 +13,13 @@ type CandidatesByCounty = BTreeMap<Vec<String>, BTreeSet<Vec<String>>>;
 
 /// A county's name without the word for a county.
 pub(super) fn county_key(name: &str) -> Vec<String> {
-    let mut words = key(name);
+    let mut words = name_key(name);
     words.retain(|word| !is_among(word, "county condado parish all statewide"));
     words
 }
 
 /// Whether the column says where contests are held: some have no county, or a county's office or own field.
-pub(super) fn locates_contests(rows: &[ContestRow]) -> bool {
+pub(super) fn has_local_contests(rows: &[ContestRow]) -> bool {
     let contests = group_by_contest(rows);
     let has_county = |counties: &CandidatesByCounty| counties.keys().any(|it| !it.is_empty());
     let is_local = |(name, counties): (&Vec<String>, &CandidatesByCounty)| {
@@ -56,7 +56,7 @@ pub(super) fn split_by_county(rows: &mut [ContestRow]) {
 }
 
 fn contest_key(row: &ContestRow) -> Vec<String> {
-    key(row.display_name())
+    name_key(row.display_name())
 }
 
 fn group_by_contest(rows: &[ContestRow]) -> BTreeMap<Vec<String>, CandidatesByCounty> {

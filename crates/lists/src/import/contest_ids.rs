@@ -12,7 +12,7 @@ const FILLER_WORDS: [&str; 10] = [
 ];
 
 /// The words that all spellings of a contest share: `U.S. House, 1` and `US house 1`.
-pub(super) fn key(text: &str) -> Vec<String> {
+pub(super) fn name_key(text: &str) -> Vec<String> {
     let mut plain = String::new();
     for character in text.chars() {
         if character != '.' || !plain.ends_with(char::is_alphabetic) {
@@ -23,7 +23,7 @@ pub(super) fn key(text: &str) -> Vec<String> {
 }
 
 /// A different id for each code and name. A code that is an id stays as it is.
-pub(super) fn ids(contests: &[(&str, &str)]) -> Vec<ContestId> {
+pub(super) fn contest_ids(contests: &[(&str, &str)]) -> Vec<ContestId> {
     let code_as_id = |(code, _): &(&str, &str)| ContestId::parse(code);
     let mut used_ids: Vec<ContestId> = contests.iter().filter_map(code_as_id).collect();
     let ids = contests.iter().filter_map(|contest| {
@@ -51,7 +51,7 @@ fn generate_id((code, name): (&str, &str), used_ids: &[ContestId]) -> Option<Con
 
 /// `state-house-12` for `State House, district 12`. Numbers stay, because they tell contests apart.
 fn id_stem(text: &str) -> String {
-    let mut id_words = key(text);
+    let mut id_words = name_key(text);
     id_words.retain(|word| word.is_ascii() && !FILLER_WORDS.contains(&word.as_str()));
     // An id begins with a letter: `District 4 Delegate` gives `delegate-4`.
     let begins_with_letter = |word: &String| word.starts_with(char::is_alphabetic);

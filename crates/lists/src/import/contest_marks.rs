@@ -8,7 +8,7 @@ use spreadsheet::Table;
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
 use super::contest::{Contest, SheetContest};
-use super::contest_ids::key;
+use super::contest_ids::name_key;
 use super::districts::{District, numbers_in};
 
 /// What each such column says. Empty if the list has none.
@@ -59,8 +59,8 @@ impl ContestMarks {
             for (cell, mark_column) in cells.split(';').zip(self.0.iter().cycle()) {
                 match mark_column {
                     MarkColumn::Contest(column_id) if *column_id == id => {
-                        is_marked |= parse_yes_no(cell) == Some(true) || says_partly(cell);
-                        is_partial |= says_partly(cell);
+                        is_marked |= parse_yes_no(cell) == Some(true) || means_partial(cell);
+                        is_partial |= means_partial(cell);
                     }
                     MarkColumn::Districts(numbers) if numbers.contains_key(&id) => {
                         districts.extend(numbers_in(cell));
@@ -83,7 +83,7 @@ fn mark_column_for_contest(
     contests: &[Contest],
 ) -> Option<MarkColumn> {
     let contest = contests.iter().find(|it| is_contest_heading(it, heading))?;
-    let mark = |cell: &&str| parse_yes_no(cell).or_else(|| says_partly(cell).then_some(true));
+    let mark = |cell: &&str| parse_yes_no(cell).or_else(|| means_partial(cell).then_some(true));
     let marks: Vec<bool> = cells.iter().map(mark).collect::<Option<_>>()?;
     let has_mark = marks.contains(&true);
     has_mark.then_some(MarkColumn::Contest(contest.id))
@@ -109,14 +109,15 @@ fn district_column(heading: &str, cells: &[&str], contests: &[Contest]) -> Optio
 }
 
 fn is_contest_heading(contest: &Contest, heading: &str) -> bool {
-    let heading = key(heading);
+    let heading = name_key(heading);
     let names = [contest.id.as_str(), &contest.code, &contest.name];
-    !heading.is_empty() && names.into_iter().any(|name| key(name) == heading)
+    !heading.is_empty() && names.into_iter().any(|name| name_key(name) == heading)
 }
 
 /// Whether a text says that only some voters of a precinct have a contest.
-pub(super) fn says_partly(text: &str) -> bool {
-    ["part", "partly", "partial", "some", "split", "parte"].contains(&key(text).concat().as_str())
+pub(super) fn means_partial(text: &str) -> bool {
+    ["part", "partly", "partial", "some", "split", "parte"]
+        .contains(&name_key(text).concat().as_str())
 }
 
 /// Whether a cell says yes. `None` if it says neither yes nor no.

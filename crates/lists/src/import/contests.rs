@@ -18,12 +18,12 @@ use super::candidates::{groups, is_no_candidate, is_question, is_write_ins};
 use super::contest::Contest;
 use super::contest_columns::ContestColumns;
 use super::contest_counties::county_key;
-use super::contest_ids::{ids, key};
+use super::contest_ids::{contest_ids, name_key};
 use super::contest_marks::parse_yes_no;
 use super::contest_row::ContestRow;
-use super::damage::damage;
 use super::delegates::DelegateSettings;
-use super::list::unusable_name;
+use super::list::name_problem;
+use super::mangled_cells::describe_mangling;
 use super::winning::Winning;
 
 /// A contest that has no id yet.
@@ -54,7 +54,7 @@ pub fn contests(
     if problems.is_empty() {
         problems.extend(drafts.iter().filter_map(check_candidates));
         for it in drafts.iter_mut().filter(|_| columns.has_vague_threshold) {
-            it.delegates.move_threshold(&mut it.winning.needs);
+            it.delegates.take_threshold(&mut it.winning.needs);
         }
         for it in &mut drafts {
             problems.extend(add_terms_from_name(it).err());
@@ -66,7 +66,7 @@ pub fn contests(
         return Err(problems);
     }
     let headings = drafts.iter().map(|it| (it.code.as_str(), it.name.as_str()));
-    let ids = ids(&headings.collect::<Vec<_>>());
+    let ids = contest_ids(&headings.collect::<Vec<_>>());
     let contests = drafts.into_iter().zip(ids).map(|(it, id)| Contest {
         line: it.line,
         id,
@@ -98,7 +98,9 @@ fn check_cells(
     }
     let cells = [&row.code, &row.name, &row.candidate];
     for cell in cells.into_iter().filter(|cell| !cell.is_empty()) {
-        if let Some(fault) = unusable_name(cell, |cell| damage(cell).or_else(|| name_fault(cell))) {
+        if let Some(fault) = name_problem(cell, |cell| {
+            describe_mangling(cell).or_else(|| name_fault(cell))
+        }) {
             return Err(fault);
         }
     }
@@ -168,15 +170,17 @@ fn contest_index(drafts: &[DraftContest], row: &ContestRow) -> Result<usize, Str
         ));
     }
     let find = |search_key: &str, field: fn(&DraftContest) -> &String| {
-        let (search_key, mut all) = (key(search_key), drafts.iter().enumerate());
-        all.find(|(_, it)| !field(it).is_empty() && key(field(it)) == search_key)
+        let (search_key, mut all) = (name_key(search_key), drafts.iter().enumerate());
+        all.find(|(_, it)| !field(it).is_empty() && name_key(field(it)) == search_key)
     };
     let display_name = row.display_name();
     match (find(code, |it| &it.code), find(display_name, |it| &it.name)) {
-        (Some((_, it)), _) if !name.is_empty() && key(name) != key(&it.name) => Err(format!(
-            "`{code}` is called `{name}` here and `{}` in line {}; write one name, or give each contest its own id",
-            it.name, it.line
-        )),
+        (Some((_, it)), _) if !name.is_empty() && name_key(name) != name_key(&it.name) => {
+            Err(format!(
+                "`{code}` is called `{name}` here and `{}` in line {}; write one name, or give each contest its own id",
+                it.name, it.line
+            ))
+        }
         (None, Some((_, it))) if !code.is_empty() => Err(format!(
             "`{display_name}` is the name of another contest in line {}; give each contest one id and its own name",
             it.line

@@ -78,7 +78,7 @@ impl DelegateSettings {
     }
 
     /// In a contest with delegates, a column that is only called `threshold` has theirs.
-    pub(super) fn move_threshold(&mut self, threshold: &mut Option<Threshold>) {
+    pub(super) fn take_threshold(&mut self, threshold: &mut Option<Threshold>) {
         if self.parts.is_some() && self.threshold.is_none() {
             self.threshold =
                 threshold.take_if(|it| it.needs().is_none_or(|it| it.base == Base::Votes));

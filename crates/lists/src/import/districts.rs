@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use text::{has_any, is_among};
 
-use super::contest_ids::key;
+use super::contest_ids::name_key;
 
 const DISTRICT_NOUNS: &str = "district dist distrito ward hd sd cd ld";
 
@@ -22,8 +22,13 @@ pub(super) struct District {
 impl District {
     /// Reads `State House, district 12`, `Council Ward 3` or `4th District Delegate`. `Question 2` is no district.
     pub(super) fn from_name(name: &str) -> Option<Self> {
-        let mut words = key(name.split(['(', '[']).next()?);
-        let is_number = |index: &usize| words.get(*index).and_then(|it| numeral(it)).is_some();
+        let mut words = name_key(name.split(['(', '[']).next()?);
+        let is_number = |index: &usize| {
+            words
+                .get(*index)
+                .and_then(|it| district_number(it))
+                .is_some()
+        };
         let index = match words.iter().rposition(|it| is_among(it, DISTRICT_NOUNS)) {
             Some(noun) => {
                 let neighbours = [noun.checked_add(1), noun.checked_sub(1)];
@@ -35,14 +40,14 @@ impl District {
             }
             None => return None,
         };
-        let number = numeral(&words.remove(index))?;
+        let number = district_number(&words.remove(index))?;
         let office = office_words(&words);
         Some(Self { office, number })
     }
 
     /// Whether a column with this heading may have the districts of this office.
     pub(super) fn fits_heading(&self, heading: &str) -> bool {
-        let words = key(heading);
+        let words = name_key(heading);
         let heading_office = office_words(&words);
         if heading_office.is_empty() {
             return has_any(&words, DISTRICT_NOUNS) && !self.office.contains("ward");
@@ -54,18 +59,21 @@ impl District {
 
     /// Whether a heading is such as `Leg. District`. Both chambers of such a state have the same districts.
     pub(super) fn is_legislative(heading: &str) -> bool {
-        office_words(&key(heading)).iter().eq(["legislature"])
+        office_words(&name_key(heading)).iter().eq(["legislature"])
     }
 }
 
 /// The districts in a cell: `12`, `HD 012`, `12.0` or `12, 13`.
 pub(super) fn numbers_in(cell: &str) -> BTreeSet<String> {
-    let words = key(cell.trim().trim_end_matches(".0"));
-    words.iter().filter_map(|word| numeral(word)).collect()
+    let words = name_key(cell.trim().trim_end_matches(".0"));
+    words
+        .iter()
+        .filter_map(|word| district_number(word))
+        .collect()
 }
 
 /// `12` for `012`, `hd12` and `12th`. `12a` and `b` stay.
-fn numeral(word: &str) -> Option<String> {
+fn district_number(word: &str) -> Option<String> {
     let Some(start) = word.find(|character: char| character.is_ascii_digit()) else {
         return (word.len() == 1).then(|| word.to_owned());
     };

@@ -37,7 +37,7 @@ impl Columns {
         let other_columns = number_columns.iter().filter(|it| it.may_count_voters());
         let other_columns: Vec<String> = other_columns.copied().map(describe).collect();
         let doubt = match other_columns.len() {
-            0 if voters.mentions_only("total") && number_columns.len() > 1 => {
+            0 if voters.header_has_only("total") && number_columns.len() > 1 => {
                 "it may have the votes cast".to_owned()
             }
             0 => return None,
@@ -57,10 +57,10 @@ impl Columns {
         overrides: &[Choice],
     ) -> Result<Self, String> {
         let is_open = |kind: &ColumnKind| overrides.iter().all(|choice| choice.kind != *kind);
-        let mut guess = Guess {
+        let mut guess = ColumnGuesser {
             table,
             profiles: &Profile::all(table),
-            open_kinds: kinds.iter().copied().filter(is_open).collect(),
+            unchosen_kinds: kinds.iter().copied().filter(is_open).collect(),
             columns: Self::from_choices(table, overrides)?,
         };
         guess.reserve_contests();
@@ -76,31 +76,31 @@ impl Columns {
     }
 }
 
-struct Guess<'a> {
+struct ColumnGuesser<'a> {
     table: &'a Table,
     profiles: &'a [Profile<'a>],
     /// The kinds that no person has chosen.
-    open_kinds: Vec<ColumnKind>,
+    unchosen_kinds: Vec<ColumnKind>,
     columns: Columns,
 }
 
-impl<'a> Guess<'a> {
+impl<'a> ColumnGuesser<'a> {
     /// Takes every column with such a name before other kinds can, because a lost one changes what chairs are asked.
     fn reserve_contests(&mut self) {
         let matches = self
             .unused_columns()
-            .filter_map(|it| it.fit(Contests).map(|_| it.index));
+            .filter_map(|it| it.match_rank(Contests).map(|_| it.index));
         let indexes: Vec<usize> = matches.collect();
-        if !indexes.is_empty() && self.open_kinds.contains(&Contests) {
+        if !indexes.is_empty() && self.unchosen_kinds.contains(&Contests) {
             self.columns.set(Contests, indexes);
         }
     }
 
     fn guess_by_headings(&mut self) {
         let mut fits = Vec::new();
-        for kind in &self.open_kinds {
+        for kind in &self.unchosen_kinds {
             let profiles = self.profiles.iter();
-            fits.extend(profiles.filter_map(|it| Some((it.fit(*kind)?, it.index, *kind))));
+            fits.extend(profiles.filter_map(|it| Some((it.match_rank(*kind)?, it.index, *kind))));
         }
         fits.sort_unstable();
         for (_, index, kind) in fits {
@@ -114,13 +114,13 @@ impl<'a> Guess<'a> {
     fn guess_first_names(&mut self) {
         let has_precincts = self.column_for(Id).is_some()
             || self.unused_columns().any(|it| it.has_regional_name(Name));
-        let is_open = self.open_kinds.contains(&Name) && self.open_kinds.contains(&Chair);
+        let is_open = self.unchosen_kinds.contains(&Name) && self.unchosen_kinds.contains(&Chair);
         if has_precincts
             && is_open
             && self.column_for(Surname).is_some()
             && self.column_for(Chair).is_none()
             && let Some(name) = self.column_for(Name)
-            && name.mentions_only("name nombre")
+            && name.header_has_only("name nombre")
         {
             self.columns.reassign(Chair, vec![name.index]);
         }
@@ -131,9 +131,9 @@ impl<'a> Guess<'a> {
         let is_ward = |it: &Profile<'_>| {
             it.is_area() && !it.has_names() && it.distinct_count < self.table.rows().count()
         };
-        if self.column_for(Name).is_some_and(is_ward) && !self.open_kinds.contains(&Chair) {
+        if self.column_for(Name).is_some_and(is_ward) && !self.unchosen_kinds.contains(&Chair) {
             self.assign_first(Name, |it| {
-                it.mentions("name nombre") && it.mentions_only("name nombre") && it.has_names()
+                it.header_has("name nombre") && it.header_has_only("name nombre") && it.has_names()
             });
         }
     }
@@ -141,7 +141,7 @@ impl<'a> Guess<'a> {
     fn guess_by_values(&mut self) {
         // Without a header the first row may be one with unknown names, so a person must look at it.
         if self.column_for(self.columns.key()).is_none() && self.table.has_header() {
-            self.assign_first(Name, |column| column.has_names() && column.is_building());
+            self.assign_first(Name, |column| column.has_names() && column.names_building());
             self.assign_first(Name, Profile::has_precincts);
         }
         if self.column_for(Phone).is_none() {
@@ -151,15 +151,15 @@ impl<'a> Guess<'a> {
         let is_before = |column: &Profile<'_>| Some(column.index) < key_column;
         // A town after the precinct is part of its address.
         let is_postal =
-            |county: &Profile<'_>| county.mentions("city town ciudad") && !is_before(county);
+            |county: &Profile<'_>| county.header_has("city town ciudad") && !is_before(county);
         if self.column_for(County).is_none_or(is_postal) {
             self.assign_first(County, |column| {
-                let is_vague = column.mentions_only("name nombre district co cty");
-                column.fit(County).is_some()
-                    && column.mentions("county locality jurisdiction")
+                let is_vague = column.header_has_only("name nombre district co cty");
+                column.match_rank(County).is_some()
+                    && column.header_has("county locality jurisdiction")
                     && column.has_names()
                     || column.has_counties()
-                    || is_vague && is_before(column) && column.has_names() && column.has_blocks()
+                    || is_vague && is_before(column) && column.has_names() && column.has_runs()
             });
         }
     }
@@ -195,7 +195,7 @@ impl<'a> Guess<'a> {
         // Several wards may meet in one building.
         let ward = self
             .unused_columns()
-            .find(|it| it.is_area() && it.fit(Name).is_some() && it.has_names());
+            .find(|it| it.is_area() && it.match_rank(Name).is_some() && it.has_names());
         let mut revisions =
             Vec::from_iter(ward.and_then(|ward| self.try_columns(Name, vec![ward.index])));
         revisions.extend(self.with_first_column());
@@ -220,7 +220,7 @@ impl<'a> Guess<'a> {
         let is_unnamed = self.table.header().first().is_some_and(String::is_empty);
         let mut columns = self.try_columns(Id, Vec::new())?;
         columns.set(Name, vec![first_column.index]);
-        (is_unnamed && self.column_for(Name).is_none() && self.open_kinds.contains(&Name))
+        (is_unnamed && self.column_for(Name).is_none() && self.unchosen_kinds.contains(&Name))
             .then_some(columns)
     }
 
@@ -231,7 +231,7 @@ impl<'a> Guess<'a> {
             return Vec::new();
         };
         let areas = self.unused_columns().filter(|it| it.is_area());
-        let areas = areas.filter(|it| it.index < key_index || it.mentions("ward"));
+        let areas = areas.filter(|it| it.index < key_index || it.header_has("ward"));
         // `Ward` passes for the name if the precinct has only a number.
         let ward = self
             .column_for(Name)
@@ -252,7 +252,7 @@ impl<'a> Guess<'a> {
     fn without_id(&self) -> Option<Columns> {
         let (id, county) = (self.column_for(Id)?, self.column_for(County)?);
         let counties = self.try_columns(Id, vec![county.index])?;
-        let is_of_county = !id.mentions("precinct pct")
+        let is_of_county = !id.header_has("precinct pct")
             && counties.repeats(self.table) == self.columns.repeats(self.table);
         self.try_columns(Id, Vec::new())
             .filter(|_| is_of_county && self.column_for(Name).is_some())
@@ -262,15 +262,16 @@ impl<'a> Guess<'a> {
     fn with_other_columns(&self) -> Vec<Columns> {
         let counties = self
             .unused_columns()
-            .filter(|it| self.column_for(County).is_none() && it.has_blocks())
-            .filter(|it| !it.mentions("candidate choice office contest race"));
+            .filter(|it| self.column_for(County).is_none() && it.has_runs())
+            .filter(|it| !it.header_has("candidate choice office contest race"));
         let counties = counties.map(|column| (County, vec![column.index]));
         let no_id = self.column_for(Name).map(|_| (Id, Vec::new()));
         let keys = self.unused_columns().filter(|it| {
-            it.fit(Id).is_some() || it.mentions("precinct pct") && it.fit(Name).is_some()
+            it.match_rank(Id).is_some()
+                || it.header_has("precinct pct") && it.match_rank(Name).is_some()
         });
-        let keys = keys.filter(|it| !it.mentions("split")).map(|column| {
-            let is_name = column.fit(Id).is_none() && column.has_names();
+        let keys = keys.filter(|it| !it.header_has("split")).map(|column| {
+            let is_name = column.match_rank(Id).is_none() && column.has_names();
             (if is_name { Name } else { Id }, vec![column.index])
         });
         let changes = counties.take(MAX_TRIED_COLUMNS);
@@ -283,7 +284,7 @@ impl<'a> Guess<'a> {
     fn try_columns(&self, kind: ColumnKind, indexes: Vec<usize>) -> Option<Columns> {
         let mut columns = self.columns.clone();
         columns.set(kind, indexes);
-        self.open_kinds.contains(&kind).then_some(columns)
+        self.unchosen_kinds.contains(&kind).then_some(columns)
     }
 
     fn assign_first(&mut self, kind: ColumnKind, fits: impl Fn(&Profile<'a>) -> bool) {

@@ -20,7 +20,7 @@ const MIN_WORD_LETTERS: usize = 3;
 const FILLER_WORDS: [&str; 5] = ["precinct", "precincts", "pct", "prec", "recinto"];
 
 /// The id of every precinct, in the order of the list.
-pub(super) fn ids(precincts: &[Precinct]) -> Result<Vec<UnitId>, Vec<Problem>> {
+pub(super) fn precinct_ids(precincts: &[Precinct]) -> Result<Vec<UnitId>, Vec<Problem>> {
     let code_ids = precincts.iter().map(|precinct| code_as_id(&precinct.code));
     let code_ids: Option<Vec<UnitId>> = code_ids.collect();
     if let Some(ids) = code_ids
@@ -209,7 +209,7 @@ mod tests {
                 ..Precinct::default()
             }
         });
-        let ids = ids(&rows.collect::<Vec<_>>())?;
+        let ids = precinct_ids(&rows.collect::<Vec<_>>())?;
         Ok(ids.iter().map(ToString::to_string).collect())
     }
 

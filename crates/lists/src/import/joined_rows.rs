@@ -12,7 +12,7 @@ use text::words;
 use super::Problem;
 use super::column_kind::header_words;
 use super::precinct::Precinct;
-use super::profile::has_word;
+use super::profile::is_wordlike;
 
 /// Words in the name of a column of candidates.
 const CANDIDATE_WORDS: &str = "candidate candidato choice";
@@ -42,16 +42,16 @@ impl SubrowColumns {
         let (mut results, mut splits, mut has_candidates) = (Vec::new(), Vec::new(), false);
         for (index, name) in table.header().iter().enumerate() {
             let header = header_words(name);
-            let mentions = |keywords| text::has_any(&header, keywords);
+            let header_has = |keywords| text::has_any(&header, keywords);
             let is_candidate =
-                mentions(CANDIDATE_WORDS) && table.rows().any(|row| has_word(row.cell(index)));
+                header_has(CANDIDATE_WORDS) && table.rows().any(|row| is_wordlike(row.cell(index)));
             has_candidates |= is_candidate;
             // A district after the office is the office's. Before it, it may number its precincts anew.
-            if mentions("split") {
+            if header_has("split") {
                 splits.push(index);
             } else if is_candidate
-                || mentions(RESULT_WORDS)
-                || !results.is_empty() && mentions("district")
+                || header_has(RESULT_WORDS)
+                || !results.is_empty() && header_has("district")
             {
                 results.push(index);
             }

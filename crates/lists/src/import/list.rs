@@ -8,9 +8,9 @@ use super::column_kind::ColumnKind;
 use super::columns::Columns;
 use super::joined_rows::{JoinRows, RowsByPrecinct};
 use super::night::Night;
-use super::outline::{OutlinedRow, RowKind, outline};
 use super::precinct::Precinct;
 use super::precinct_reader::PrecinctReader;
+use super::row_kinds::{ClassifiedRow, RowKind, classify_rows};
 use super::sums::{self, SumLine};
 
 /// The contents of a list.
@@ -81,9 +81,9 @@ pub fn read_precincts(
     join: Option<JoinRows>,
     name_fault: impl Fn(&str) -> Option<String>,
 ) -> Result<Reading, Vec<Problem>> {
-    let outline = outline(table, columns);
-    let (rows, mut problems) = read_rows(table, columns, night, &outline);
-    let (sums, subrows) = sums::separate(&rows);
+    let classified_rows = classify_rows(table, columns);
+    let (rows, mut problems) = read_rows(table, columns, night, &classified_rows);
+    let (sums, subrows) = sums::split_off_sums(&rows);
     let row_groups = RowsByPrecinct::new(table, &subrows);
     let join = join.or_else(|| row_groups.can_join().then_some(JoinRows::Once));
     let precincts = match join {
@@ -105,12 +105,14 @@ pub fn read_precincts(
         return Err(problems);
     }
     let splits = subrows.len().saturating_sub(precincts.len());
-    let named_line = |it: &OutlinedRow<'_>| NamedLine {
+    let named_line = |it: &ClassifiedRow<'_>| NamedLine {
         line: it.row.line(),
         text: it.row.unwrapped(it.text),
     };
-    let left_out = outline.iter().filter(|it| it.is_left_out());
-    let doubtful = outline.iter().filter(|it| it.role == RowKind::Doubtful);
+    let left_out = classified_rows.iter().filter(|it| it.is_left_out());
+    let doubtful = classified_rows
+        .iter()
+        .filter(|it| it.kind == RowKind::Doubtful);
     Ok(Reading {
         list: List {
             precincts,
@@ -119,7 +121,7 @@ pub fn read_precincts(
         },
         left_out: left_out.map(named_line).collect(),
         doubtful: doubtful.map(named_line).collect(),
-        headings: heading_use(&outline, columns),
+        headings: heading_use(&classified_rows, columns),
         join: join.filter(|_| splits > 0),
         has_dropped_districts: join.is_some() && row_groups.has_several_districts(),
     })
@@ -130,20 +132,20 @@ fn read_rows(
     table: &Table,
     columns: &Columns,
     night: Night,
-    outline: &[OutlinedRow<'_>],
+    classified_rows: &[ClassifiedRow<'_>],
 ) -> (Vec<Precinct>, Vec<Problem>) {
     let (mut rows, mut problems) = (Vec::new(), Vec::new());
     let reader = PrecinctReader::new(table, columns);
-    for (index, outline_row) in outline.iter().enumerate() {
-        let row = outline_row.row;
-        if outline_row.is_left_out() {
+    for (index, classified_row) in classified_rows.iter().enumerate() {
+        let row = classified_row.row;
+        if classified_row.is_left_out() {
             continue;
         }
-        if let Some(damage) = reader.find_damage(row) {
+        if let Some(damage) = reader.find_mangled_cell(row) {
             problems.push(Problem::new(row.line(), damage));
             continue;
         }
-        let mut precinct = reader.read_outlined(outline_row);
+        let mut precinct = reader.read_classified(classified_row);
         precinct.row = index;
         match read_numbers(precinct, row, columns, night) {
             Ok(precinct) => rows.push(precinct),
@@ -153,9 +155,11 @@ fn read_rows(
     (rows, problems)
 }
 
-fn heading_use(outline: &[OutlinedRow<'_>], columns: &Columns) -> HeadingUse {
-    let has_headings = outline.iter().any(|row| row.role == RowKind::Heading);
-    if outline.iter().any(|row| !row.county.is_empty()) {
+fn heading_use(classified_rows: &[ClassifiedRow<'_>], columns: &Columns) -> HeadingUse {
+    let has_headings = classified_rows
+        .iter()
+        .any(|row| row.kind == RowKind::Heading);
+    if classified_rows.iter().any(|row| !row.county.is_empty()) {
         HeadingUse::Counties
     } else if has_headings && columns.place(ColumnKind::County).is_none() {
         HeadingUse::Unused
@@ -183,11 +187,11 @@ fn row_fault(
         ));
     }
     let mut names = [name, county].into_iter().filter(|name| !name.is_empty());
-    names.find_map(|name| unusable_name(name, &name_fault))
+    names.find_map(|name| name_problem(name, &name_fault))
 }
 
 /// Why a cell cannot be a name, and what to do.
-pub(super) fn unusable_name(name: &str, fault: impl Fn(&str) -> Option<String>) -> Option<String> {
+pub(super) fn name_problem(name: &str, fault: impl Fn(&str) -> Option<String>) -> Option<String> {
     if let Some((first, _)) = name.split_once('\n') {
         return Some(format!(
             "`{first}` goes on after a line break; remove the break, or close the quotation mark"

@@ -5,16 +5,16 @@ use text::is_digits;
 
 use super::column_kind::ColumnKind::{self, County, District, Id, Name};
 use super::columns::{Columns, join_cells};
-use super::damage::damage;
-use super::outline::OutlinedRow;
+use super::mangled_cells::describe_mangling;
 use super::precinct::Precinct;
+use super::row_kinds::ClassifiedRow;
 
 const NAME_KINDS: [ColumnKind; 4] = [Name, Id, County, District];
 
 pub(super) struct PrecinctReader<'a> {
     columns: &'a Columns,
     /// The indexes of columns whose codes were saved as decimals, such as `101.0`. Next to `101.1` that is a real code.
-    floats: Vec<usize>,
+    decimal_columns: Vec<usize>,
 }
 
 impl<'a> PrecinctReader<'a> {
@@ -24,14 +24,17 @@ impl<'a> PrecinctReader<'a> {
             numbers.all(|(_, fraction)| matches!(fraction, "0" | "00"))
         };
         let indexes = NAME_KINDS.iter().flat_map(|kind| columns.places(*kind));
-        let floats = indexes.copied().filter(has_no_fraction).collect();
-        Self { columns, floats }
+        let decimal_columns = indexes.copied().filter(has_no_fraction).collect();
+        Self {
+            columns,
+            decimal_columns,
+        }
     }
 
     /// The precinct without its numbers.
     pub(super) fn read(&self, row: Row<'_>) -> Precinct {
         let cell_text = |index: &usize| match split_decimal(row.cell(*index)) {
-            Some((whole, _)) if self.floats.contains(index) => whole.to_owned(),
+            Some((whole, _)) if self.decimal_columns.contains(index) => whole.to_owned(),
             Some(_) | None => row.unwrapped(without_dash(row.cell(*index))),
         };
         let [name, code, county, district] =
@@ -47,18 +50,18 @@ impl<'a> PrecinctReader<'a> {
     }
 
     /// The same, with the county of the heading above the row if it has none of its own.
-    pub(super) fn read_outlined(&self, outlined: &OutlinedRow<'_>) -> Precinct {
-        let mut precinct = self.read(outlined.row);
+    pub(super) fn read_classified(&self, classified: &ClassifiedRow<'_>) -> Precinct {
+        let mut precinct = self.read(classified.row);
         if precinct.county.is_empty() {
-            precinct.county = outlined.row.unwrapped(outlined.county);
+            precinct.county = classified.row.unwrapped(classified.county);
         }
         precinct
     }
 
     /// What a spreadsheet has done to one of the cells that name the precinct.
-    pub(super) fn find_damage(&self, row: Row<'_>) -> Option<String> {
+    pub(super) fn find_mangled_cell(&self, row: Row<'_>) -> Option<String> {
         let mut indexes = NAME_KINDS.iter().flat_map(|it| self.columns.places(*it));
-        indexes.find_map(|index| damage(row.cell(*index)))
+        indexes.find_map(|index| describe_mangling(row.cell(*index)))
     }
 }
 

@@ -47,25 +47,25 @@ impl<'a> Profile<'a> {
     }
 
     /// How well its name fits a kind: the smaller, the better. `None` if the name or the values rule it out.
-    pub(super) fn fit(&self, kind: ColumnKind) -> Option<usize> {
+    pub(super) fn match_rank(&self, kind: ColumnKind) -> Option<usize> {
         let is_exact = kind.likeness(&self.header)? == Likeness::Exact;
-        let may_be_names = (is_exact || !self.mentions(DETAIL_WORDS))
+        let may_be_names = (is_exact || !self.header_has(DETAIL_WORDS))
             && (self.row_count == 0 || !self.values.is_empty());
         let is_possible = match kind {
             ColumnKind::Name | ColumnKind::Id => may_be_names,
             // A party may hold one caucus in each county.
-            ColumnKind::County if is_exact && self.mentions("county parish condado") => {
+            ColumnKind::County if is_exact && self.header_has("county parish condado") => {
                 may_be_names
             }
             ColumnKind::County => {
                 may_be_names
                     && !self.is_nearly_unique()
-                    && (is_exact || !self.mentions("precinct location"))
+                    && (is_exact || !self.header_has("precinct location"))
             }
             // `Active` may hold `yes`, and `State` may hold `IA`.
             ColumnKind::Voters | ColumnKind::Convention | ColumnKind::StateDelegates => {
                 let is_text = |value: &&str| {
-                    value.chars().all(char::is_alphabetic) || !is_exact && has_word(value)
+                    value.chars().all(char::is_alphabetic) || !is_exact && is_wordlike(value)
                 };
                 self.values.is_empty() || !self.values.iter().all(is_text)
             }
@@ -77,7 +77,7 @@ impl<'a> Profile<'a> {
             | ColumnKind::Phone
             | ColumnKind::Ends => true,
         };
-        kind.fit(&self.header).filter(|_| is_possible)
+        kind.match_rank(&self.header).filter(|_| is_possible)
     }
 
     /// Whether it has values, and the name that some states use for this kind.
@@ -86,12 +86,12 @@ impl<'a> Profile<'a> {
     }
 
     /// Whether its name has one of these words.
-    pub(super) fn mentions(&self, words: &str) -> bool {
+    pub(super) fn header_has(&self, words: &str) -> bool {
         has_any(&self.header, words)
     }
 
     /// Whether its name has no other words than these.
-    pub(super) fn mentions_only(&self, words: &str) -> bool {
+    pub(super) fn header_has_only(&self, words: &str) -> bool {
         self.header.iter().all(|word| is_among(word, words))
     }
 
@@ -101,7 +101,7 @@ impl<'a> Profile<'a> {
         let has_stem = |word: &String| {
             stems.iter().any(|it| word.starts_with(it)) && !word.starts_with("region")
         };
-        self.header.iter().any(has_stem) || self.fit(ColumnKind::Voters).is_some()
+        self.header.iter().any(has_stem) || self.match_rank(ColumnKind::Voters).is_some()
     }
 
     /// The sum of its numbers, if most rows have one.
@@ -112,17 +112,17 @@ impl<'a> Profile<'a> {
             .then(|| numbers.fold(0, u64::saturating_add))
     }
 
-    pub(super) fn is_building(&self) -> bool {
-        self.mentions("place location site")
-            && self.mentions_only("poll polling voting caucus place location site name")
+    pub(super) fn names_building(&self) -> bool {
+        self.header_has("place location site")
+            && self.header_has_only("poll polling voting caucus place location site name")
     }
 
     pub(super) fn is_area(&self) -> bool {
-        self.mentions(AREA_WORDS) && !self.mentions("code id")
+        self.header_has(AREA_WORDS) && !self.header_has("code id")
     }
 
     /// Whether its values come in blocks of several rows, as the counties of a sorted list do.
-    pub(super) fn has_blocks(&self) -> bool {
+    pub(super) fn has_runs(&self) -> bool {
         let blocks = self.values.chunk_by(|one, next| one == next).count();
         self.most_values_are(|_| true)
             && blocks == self.distinct_count
@@ -130,7 +130,7 @@ impl<'a> Profile<'a> {
     }
 
     pub(super) fn has_names(&self) -> bool {
-        self.most_values_are(has_word)
+        self.most_values_are(is_wordlike)
     }
 
     pub(super) fn has_counties(&self) -> bool {
@@ -146,7 +146,7 @@ impl<'a> Profile<'a> {
 
     /// Dates, postal codes and the ids of voters have fewer digits, or no separators.
     pub(super) fn has_phones(&self) -> bool {
-        !self.mentions("fax")
+        !self.header_has("fax")
             && self.most_values_are(|value| {
                 value.chars().filter(char::is_ascii_digit).count() >= 10
                     && value.contains(['-', '(', '+'])
@@ -170,6 +170,6 @@ impl<'a> Profile<'a> {
 }
 
 /// Whether a value is more than a code such as `12B`.
-pub(super) fn has_word(value: &str) -> bool {
+pub(super) fn is_wordlike(value: &str) -> bool {
     value.chars().filter(|it| it.is_alphabetic()).count() >= 3
 }

@@ -8,10 +8,10 @@ use caucus::{
 use text::words;
 
 use super::Problem;
-use super::ids::{county_words, ids, non_latin_id, short_id};
-use super::kept_ids::kept_ids;
+use super::ids::{county_words, non_latin_id, precinct_ids, short_id};
 use super::night::Night;
 use super::precinct::Precinct;
+use super::previous_ids::reuse_ids;
 
 /// The id and name of the county for a list without counties.
 pub const WHOLE: (&str, &str) = ("all", "All precincts");
@@ -22,7 +22,10 @@ pub fn roster(
     night: Night,
     previous: Option<&Roster>,
 ) -> Result<Roster, Vec<Problem>> {
-    let ids = previous.map_or_else(|| ids(precincts), |previous| kept_ids(precincts, previous))?;
+    let ids = previous.map_or_else(
+        || precinct_ids(precincts),
+        |previous| reuse_ids(precincts, previous),
+    )?;
     let mut by_county: BTreeMap<Vec<String>, Vec<(&Precinct, UnitId)>> = BTreeMap::new();
     for (precinct, id) in precincts.iter().zip(ids) {
         let listed = by_county.entry(county_words(&precinct.county)).or_default();

@@ -56,7 +56,7 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
         is_unused
             && it.distinct_count > 1
             && !subrows.contains(it.index)
-            && !it.mentions(EXCLUDED_WORDS)
+            && !it.header_has(EXCLUDED_WORDS)
     });
     unused.retain(|it| !it.has_phones());
     // An area has fewer values than an address or a figure.
@@ -88,7 +88,8 @@ fn precinct_name_choices(
     columns: &Columns,
 ) -> Vec<Vec<usize>> {
     let name = columns.place(Name).and_then(|index| profiles.get(index));
-    if columns.key() != Name || name.is_none_or(|name| name.mentions("precinct pct ward recinto")) {
+    if columns.key() != Name || name.is_none_or(|name| name.header_has("precinct pct ward recinto"))
+    {
         return Vec::new();
     }
     let mut choices = Vec::new();
@@ -112,7 +113,7 @@ fn other_choices(unused: &[&Profile<'_>], columns: &Columns) -> Vec<(ColumnKind,
     };
     let counties = unused
         .iter()
-        .filter(|it| columns.place(County).is_none() && it.has_blocks() && !is_area(it));
+        .filter(|it| columns.place(County).is_none() && it.has_runs() && !is_area(it));
     let mut choices: Vec<_> = counties.map(|it| (County, vec![it.index])).collect();
     if kind == Id && columns.place(Name).is_some() {
         choices.push((Id, Vec::new()));
@@ -126,5 +127,5 @@ fn other_choices(unused: &[&Profile<'_>], columns: &Columns) -> Vec<(ColumnKind,
 }
 
 fn is_area(column: &Profile<'_>) -> bool {
-    column.is_area() || column.mentions("muni twp")
+    column.is_area() || column.header_has("muni twp")
 }

@@ -10,8 +10,8 @@ use super::column_kind::ColumnKind;
 use super::columns::Columns;
 use super::contest::{Contest, SheetContest, Sheets};
 use super::contest_counties::county_key;
-use super::contest_ids::key;
-use super::contest_marks::{ContestMarks, says_partly};
+use super::contest_ids::name_key;
+use super::contest_marks::{ContestMarks, means_partial};
 use super::districts::District;
 use super::precinct::Precinct;
 
@@ -256,9 +256,9 @@ struct ContestNames<'c> {
 impl<'c> ContestNames<'c> {
     fn new(contests: &'c [Contest]) -> Self {
         // A later entry replaces an earlier one, so what a person wrote wins over an id that was made.
-        let ids = contests.iter().map(|it| (key(it.id.as_str()), it.id));
-        let names = contests.iter().map(|it| (key(&it.name), it.id));
-        let codes = contests.iter().map(|it| (key(&it.code), it.id));
+        let ids = contests.iter().map(|it| (name_key(it.id.as_str()), it.id));
+        let names = contests.iter().map(|it| (name_key(&it.name), it.id));
+        let codes = contests.iter().map(|it| (name_key(&it.code), it.id));
         let all = ids.chain(names).chain(codes);
         let ids_by_name: BTreeMap<_, _> = all.filter(|(key, _)| !key.is_empty()).collect();
         let max_words = contests.iter().map(|it| it.name.len().max(it.code.len()));
@@ -276,7 +276,12 @@ impl<'c> ContestNames<'c> {
         for fragment in cell.split([';', '|']) {
             match self.read_fragment(fragment) {
                 Ok(entries) => found.extend(entries.into_iter().map(|it| (it.id, it.is_split))),
-                Err(_) if matches!(key(fragment).concat().as_str(), "all" | "todas" | "todos") => {
+                Err(_)
+                    if matches!(
+                        name_key(fragment).concat().as_str(),
+                        "all" | "todas" | "todos"
+                    ) =>
+                {
                     for id in all.clone() {
                         found.entry(id).or_insert(false);
                     }
@@ -299,7 +304,7 @@ impl<'c> ContestNames<'c> {
             is_split: false,
         };
         let tokens = fragment.split([' ', '\n', ',', '/', '+']);
-        let tokens: Vec<&str> = tokens.filter(|token| !key(token).is_empty()).collect();
+        let tokens: Vec<&str> = tokens.filter(|token| !name_key(token).is_empty()).collect();
         let by_code = |token: &&str| self.contests.iter().find(|it| it.code == *token);
         let as_code = |token: &&str| by_code(token).map(|it| whole_contest(it.id));
         if let Some(ids) = tokens.iter().map(as_code).collect() {
@@ -310,7 +315,7 @@ impl<'c> ContestNames<'c> {
             let mut lengths = (1..=rest.len().min(self.max_words)).rev();
             let named = lengths.find_map(|length| {
                 let (run, after) = rest.split_at_checked(length)?;
-                let run: Vec<String> = run.iter().flat_map(|token| key(token)).collect();
+                let run: Vec<String> = run.iter().flat_map(|token| name_key(token)).collect();
                 Some((*self.ids_by_name.get(&run)?, after))
             });
             rest = match named {
@@ -320,7 +325,7 @@ impl<'c> ContestNames<'c> {
                 }
                 None if matches!(*first, "and" | "y") => after_first,
                 None => {
-                    let last = ids.last_mut().filter(|_| says_partly(first));
+                    let last = ids.last_mut().filter(|_| means_partial(first));
                     last.ok_or_else(|| rest.join(" "))?.is_split = true;
                     after_first
                 }

@@ -61,7 +61,7 @@ impl<'a> Sums<'a> {
 
 /// Removes the rows that are sums of others from a list: those whose name says so, and those without a
 /// name whose number is that of the list or of their county.
-pub(super) fn separate(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>) {
+pub(super) fn split_off_sums(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>) {
     let counties: Vec<Vec<String>> = rows.iter().map(|row| words(&row.county)).collect();
     // A county named `Adair Total` is not a county.
     let counties = counties.iter().filter(|it| !it.iter().any(is_sum_word));
@@ -164,11 +164,11 @@ Polk,Ankeny 3,700
             ",Total (6 precincts),3200",
             ",Suma total del condado,2400",
         ] {
-            let (sums, precincts) = separate(&rows(&format!("{LIST}{sum}\n")));
+            let (sums, precincts) = split_off_sums(&rows(&format!("{LIST}{sum}\n")));
             assert_eq!((sums.len(), precincts.len()), (1, 6), "{sum}");
             assert_eq!(sums[0].line, 8);
         }
-        let (sums, precincts) = separate(&rows(LIST));
+        let (sums, precincts) = split_off_sums(&rows(LIST));
         assert_eq!((sums.len(), precincts.len()), (0, 6));
         assert!(suspected_sums(&precincts).is_empty());
     }
@@ -176,7 +176,7 @@ Polk,Ankeny 3,700
     /// A row without a name may be anything. It stays, and is refused because the name is missing.
     #[test]
     fn a_row_without_a_name_is_a_sum_only_if_its_number_is() {
-        let (sums, precincts) = separate(&rows(&format!("{LIST},,3300\n")));
+        let (sums, precincts) = split_off_sums(&rows(&format!("{LIST},,3300\n")));
         assert_eq!((sums.len(), precincts.len()), (0, 7));
     }
 

@@ -65,13 +65,17 @@ impl<'a> UnitFinder<'a> {
         });
         match matched {
             Ok(unit) => RowSubject::Unit(unit),
-            Err(_) if !sums::separate(std::slice::from_ref(precinct)).0.is_empty() => {
+            Err(_)
+                if !sums::split_off_sums(std::slice::from_ref(precinct))
+                    .0
+                    .is_empty() =>
+            {
                 RowSubject::Sum
             }
             Err(_) if precinct.name.is_empty() && precinct.code.is_empty() => RowSubject::Unknown(
                 "no precinct is named; write its name or id in every row".to_owned(),
             ),
-            Err(why) => RowSubject::Unknown(self.reader.find_damage(row).unwrap_or(why)),
+            Err(why) => RowSubject::Unknown(self.reader.find_mangled_cell(row).unwrap_or(why)),
         }
     }
 

@@ -6,17 +6,17 @@ use caucus::{Roster, Unit, UnitId};
 use text::words;
 
 use super::Problem;
-use super::ids::{code_as_id, generate_id, hashed_id, ids};
+use super::ids::{code_as_id, generate_id, hashed_id, precinct_ids};
 use super::precinct::Precinct;
 use super::unit_index::UnitIndex;
 
 /// The id of every precinct, in the order of the list. A precinct is recognised by two of its county, name and code.
 /// A new one never gets the id of an earlier one, because cards with that id may exist.
-pub(super) fn kept_ids(
+pub(super) fn reuse_ids(
     precincts: &[Precinct],
     previous: &Roster,
 ) -> Result<Vec<UnitId>, Vec<Problem>> {
-    let fresh_ids = ids(precincts)?;
+    let fresh_ids = precinct_ids(precincts)?;
     let earlier_ids = match_earlier_ids(precincts, &UnitIndex::new(previous));
     let mut pairs = precincts.iter().zip(&earlier_ids);
     let has_codes = pairs.any(|(precinct, id)| id.is_some_and(|id| id.as_str() == precinct.code));

@@ -10,8 +10,8 @@ use text::words;
 
 use super::column_kind::ColumnKind::{Contests, County, Id, Name};
 use super::columns::{Columns, sheet_column};
-use super::profile::has_word;
-use super::wording::{Wording, begins_as_note, is_sentence};
+use super::heading_style::{HeadingStyle, begins_as_note, is_sentence};
+use super::profile::is_wordlike;
 
 /// If rows usually have this many values, a precinct with only a name is rare.
 const MIN_WIDE_ROW: usize = 3;
@@ -29,10 +29,10 @@ pub(super) enum RowKind {
     Note,
 }
 
-/// A row with its role.
-pub(super) struct OutlinedRow<'a> {
+/// A row with its kind.
+pub(super) struct ClassifiedRow<'a> {
     pub(super) row: Row<'a>,
-    pub(super) role: RowKind,
+    pub(super) kind: RowKind,
     /// Its first value.
     pub(super) text: &'a str,
     /// The county in the heading above it; empty if the headings do not give the counties.
@@ -43,21 +43,24 @@ pub(super) struct OutlinedRow<'a> {
 }
 
 /// Every row of the table, in its order.
-pub(super) fn outline<'a>(table: &'a Table, columns: &Columns) -> Vec<OutlinedRow<'a>> {
+pub(super) fn classify_rows<'a>(table: &'a Table, columns: &Columns) -> Vec<ClassifiedRow<'a>> {
     let sheet = sheet_column(table);
-    let rows = table.rows().map(|row| OutlinedRow::new(row, table, sheet));
-    let mut rows: Vec<OutlinedRow<'a>> = rows.collect();
-    let layout = Layout::new(&rows, columns);
-    let is_same_sheet = |one: &OutlinedRow<'a>, next: &OutlinedRow<'a>| {
+    let rows = table
+        .rows()
+        .map(|row| ClassifiedRow::new(row, table, sheet));
+    let mut rows: Vec<ClassifiedRow<'a>> = rows.collect();
+    let layout = RowPattern::new(&rows, columns);
+    let is_same_sheet = |one: &ClassifiedRow<'a>, next: &ClassifiedRow<'a>| {
         sheet.is_none_or(|column| one.row.cell(column) == next.row.cell(column))
     };
     let sheet_rows = rows.chunk_by(is_same_sheet);
-    let headings: BTreeSet<Wording> = sheet_rows.flat_map(|part| layout.headings(part)).collect();
+    let headings: BTreeSet<HeadingStyle> =
+        sheet_rows.flat_map(|part| layout.headings(part)).collect();
     for part in rows.chunk_by_mut(is_same_sheet) {
         let footer_start = layout.footer_start(part);
         for (index, row) in part.iter_mut().enumerate() {
-            if row.role == RowKind::Precinct && row.value_count == 1 {
-                row.role = layout.role(row, &headings, index >= footer_start);
+            if row.kind == RowKind::Precinct && row.value_count == 1 {
+                row.kind = layout.classify(row, &headings, index >= footer_start);
             }
         }
     }
@@ -65,7 +68,7 @@ pub(super) fn outline<'a>(table: &'a Table, columns: &Columns) -> Vec<OutlinedRo
     rows
 }
 
-impl<'a> OutlinedRow<'a> {
+impl<'a> ClassifiedRow<'a> {
     fn new(row: Row<'a>, table: &Table, sheet: Option<usize>) -> Self {
         let header = table.header().iter().enumerate();
         let filled_cells: Vec<(usize, &String)> = header
@@ -78,7 +81,7 @@ impl<'a> OutlinedRow<'a> {
         let column = filled_cells.first().map_or(0, |(column, _)| *column);
         Self {
             row,
-            role: if is_header {
+            kind: if is_header {
                 RowKind::Note
             } else {
                 RowKind::Precinct
@@ -91,7 +94,7 @@ impl<'a> OutlinedRow<'a> {
     }
 
     pub(super) const fn is_left_out(&self) -> bool {
-        matches!(self.role, RowKind::Heading | RowKind::Note)
+        matches!(self.kind, RowKind::Heading | RowKind::Note)
     }
 
     /// Whether lines are missing before `next`. A table has no blank rows, and no exact copies of its header.
@@ -101,17 +104,17 @@ impl<'a> OutlinedRow<'a> {
 }
 
 /// How the precincts of a list usually look.
-struct Layout<'c> {
+struct RowPattern<'c> {
     /// The columns in which a lone value can be a precinct.
     name_columns: &'c [usize],
     /// How many values they have. Contests do not count, because many precincts have no mark.
     width: usize,
-    wordings: BTreeSet<Wording>,
+    styles: BTreeSet<HeadingStyle>,
     has_sentences: bool,
 }
 
-impl<'c> Layout<'c> {
-    fn new(rows: &[OutlinedRow<'_>], columns: &'c Columns) -> Self {
+impl<'c> RowPattern<'c> {
+    fn new(rows: &[ClassifiedRow<'_>], columns: &'c Columns) -> Self {
         let kind = columns.place(Name).map_or(Id, |_| Name);
         let widths = rows.iter().map(|it| {
             let contests = columns.places(Contests).iter();
@@ -125,13 +128,13 @@ impl<'c> Layout<'c> {
         let mut layout = Self {
             name_columns: columns.places(kind),
             width: median.filter(|_| are_wide_common).unwrap_or(1),
-            wordings: BTreeSet::new(),
+            styles: BTreeSet::new(),
             has_sentences: false,
         };
         for row in rows {
             if !layout.has_lone_value(row) {
                 let name = columns.text(row.row, kind);
-                layout.wordings.insert(Wording::new(&name));
+                layout.styles.insert(HeadingStyle::new(&name));
                 layout.has_sentences |= is_sentence(&name);
             }
         }
@@ -139,31 +142,31 @@ impl<'c> Layout<'c> {
     }
 
     /// In a list that has only names, only the name of a county stands out.
-    fn has_lone_value(&self, row: &OutlinedRow<'_>) -> bool {
-        row.value_count == 1 && (self.width > 1 || Wording::new(row.text).is_county)
+    fn has_lone_value(&self, row: &ClassifiedRow<'_>) -> bool {
+        row.value_count == 1 && (self.width > 1 || HeadingStyle::new(row.text).is_county)
     }
 
-    /// The wordings of the rows that are surely headings. Other lone rows with such a wording are headings too.
-    fn headings(&self, rows: &[OutlinedRow<'_>]) -> Vec<Wording> {
+    /// The styles of the rows that are surely headings. Other lone rows with such a style are headings too.
+    fn headings(&self, rows: &[ClassifiedRow<'_>]) -> Vec<HeadingStyle> {
         let min_score = if self.width >= MIN_WIDE_ROW { 2 } else { 3 };
         let pairs = rows.iter().zip(rows.iter().skip(1)).enumerate();
         let lone_rows =
             pairs.filter(|(_, (row, _))| self.has_lone_value(row) && !has_sum_word(row.text));
         let found = lone_rows.filter_map(|(index, (row, next))| {
-            let wording = Wording::new(row.text);
+            let style = HeadingStyle::new(row.text);
             let row_before = index.checked_sub(1).and_then(|index| rows.get(index));
             let has_gap = row_before.is_none_or(|row_before| row_before.has_gap_before(row))
                 || row.has_gap_before(next);
-            let heading_score = wording.heading_score(&self.wordings);
-            let has_rows = !self.has_lone_value(next) || Wording::new(next.text) != wording;
+            let heading_score = style.heading_score(&self.styles);
+            let has_rows = !self.has_lone_value(next) || HeadingStyle::new(next.text) != style;
             (has_rows && heading_score.saturating_add(usize::from(has_gap)) >= min_score)
-                .then_some(wording)
+                .then_some(style)
         });
         found.collect()
     }
 
     /// Where the notes at the end begin: below the last full row, if that is a sum or a blank line follows it.
-    fn footer_start(&self, rows: &[OutlinedRow<'_>]) -> usize {
+    fn footer_start(&self, rows: &[ClassifiedRow<'_>]) -> usize {
         let last = rows.iter().rposition(|row| row.value_count > 1);
         let start = last.and_then(|last| {
             let start = last.saturating_add(1);
@@ -175,23 +178,24 @@ impl<'c> Layout<'c> {
         start.unwrap_or(rows.len())
     }
 
-    /// The role of a row with one value.
-    fn role(
+    /// The kind of a row with one value.
+    fn classify(
         &self,
-        row: &OutlinedRow<'_>,
-        headings: &BTreeSet<Wording>,
+        row: &ClassifiedRow<'_>,
+        headings: &BTreeSet<HeadingStyle>,
         is_footer: bool,
     ) -> RowKind {
         let (text, is_name) = (row.text, self.name_columns.contains(&row.column));
         if begins_as_note(text) || self.width > 1 && !self.has_sentences && is_sentence(text) {
             RowKind::Note
-        } else if has_sum_word(text) || !is_name && !has_word(text) {
+        } else if has_sum_word(text) || !is_name && !is_wordlike(text) {
             RowKind::Precinct
         } else if is_footer && !is_numbered(text) {
             RowKind::Note
-        } else if !is_name || headings.contains(&Wording::new(text)) {
+        } else if !is_name || headings.contains(&HeadingStyle::new(text)) {
             RowKind::Heading
-        } else if self.width >= MIN_WIDE_ROW || self.width > 1 && Wording::new(text).is_county {
+        } else if self.width >= MIN_WIDE_ROW || self.width > 1 && HeadingStyle::new(text).is_county
+        {
             RowKind::Doubtful
         } else {
             RowKind::Precinct
@@ -200,16 +204,16 @@ impl<'c> Layout<'c> {
 }
 
 /// Gives each row the county in the heading above it, if even the first precinct has one.
-fn assign_counties(rows: &mut [OutlinedRow<'_>], columns: &Columns) {
-    let names_county = |row: &OutlinedRow<'_>| {
-        row.role == RowKind::Heading
+fn assign_counties(rows: &mut [ClassifiedRow<'_>], columns: &Columns) {
+    let names_county = |row: &ClassifiedRow<'_>| {
+        row.kind == RowKind::Heading
             && match columns.place(County) {
                 Some(column) => column == row.column,
-                None => Wording::new(row.text).is_county,
+                None => HeadingStyle::new(row.text).is_county,
             }
     };
     let first_row = rows.iter().find(|it| names_county(it) || !it.is_left_out());
-    if columns.is_declined(County) || !first_row.is_some_and(names_county) {
+    if columns.is_disabled(County) || !first_row.is_some_and(names_county) {
         return;
     }
     let mut county = "";
@@ -240,13 +244,16 @@ mod tests {
     fn roles(text: &str) -> String {
         let table = table_of(&text.replace('|', "\n"), ColumnKind::OF_PRECINCTS);
         let columns = Columns::guess(&table, Night::Vote, &[]).unwrap();
-        let letter = |row: OutlinedRow<'_>| match row.role {
+        let letter = |row: ClassifiedRow<'_>| match row.kind {
             RowKind::Precinct => 'p',
             RowKind::Doubtful => 'd',
             RowKind::Heading => 'h',
             RowKind::Note => 'n',
         };
-        outline(&table, &columns).into_iter().map(letter).collect()
+        classify_rows(&table, &columns)
+            .into_iter()
+            .map(letter)
+            .collect()
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use text::words;
 
-use super::profile::has_word;
+use super::profile::is_wordlike;
 
 /// The words that end the name of an area, and those that begin it.
 const AREA_SUFFIXES: &str = "county parish borough township twp district region ward";
@@ -12,7 +12,7 @@ const AREA_PREFIXES: &str = "condado municipio district ward";
 
 /// What a text has in common with a heading.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Wording {
+pub(super) struct HeadingStyle {
     /// The kind of area that it names, such as `township`.
     area: Option<&'static str>,
     pub(super) is_county: bool,
@@ -20,7 +20,7 @@ pub(super) struct Wording {
     has_colon: bool,
 }
 
-impl Wording {
+impl HeadingStyle {
     pub(super) fn new(text: &str) -> Self {
         let words = words(text);
         let find_word = |known: &'static str, word: Option<&String>| {
@@ -36,7 +36,7 @@ impl Wording {
         Self {
             area,
             is_county: matches!(area, Some("county" | "parish" | "condado")),
-            is_in_capitals: has_word(text)
+            is_in_capitals: is_wordlike(text)
                 && text.contains(char::is_uppercase)
                 && !text.contains(char::is_lowercase),
             has_colon: text.ends_with(':'),

@@ -9,7 +9,7 @@ use text::{has_any, words};
 use super::candidates::{is_no_candidate, is_person_name, is_question, is_write_ins};
 use super::column_kind::header_words;
 use super::columns::Columns;
-use super::contest_ids::key;
+use super::contest_ids::name_key;
 use super::contest_marks::parse_yes_no;
 use super::winning::{Winning, other_method, small_number};
 
@@ -132,7 +132,7 @@ fn divided_contests<'r>(cells: &[(&str, &ParsedRow<'r>)]) -> Vec<&'r str> {
         is_person_name(row.candidate) && (parse_yes_no(cell).is_none() || *cell == "1")
     }) {
         let seats = row.winning.seats.or(row.winning.marks).unwrap_or(1);
-        let subgroup = (row.contest, key(cell));
+        let subgroup = (row.contest, name_key(cell));
         let (people, _) = subgroups.entry(subgroup).or_insert((0, seats));
         *people = people.saturating_add(1);
     }

@@ -8,7 +8,7 @@ const MONTHS: [&str; 16] = [
 const RETYPE_ADVICE: &str = "set the column's format to Text, and type the codes again";
 
 /// What has happened to a name or code, and the remedy. `None` if it looks sound.
-pub(super) fn damage(cell: &str) -> Option<String> {
+pub(super) fn describe_mangling(cell: &str) -> Option<String> {
     let what = if is_date(cell) {
         "a date that a spreadsheet made of a code such as 3-2"
     } else if is_time(cell) {
@@ -92,7 +92,7 @@ fn is_error_value(cell: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::damage;
+    use super::describe_mangling;
 
     #[test]
     fn damage_names_the_cause() {
@@ -111,7 +111,7 @@ mod tests {
         ] {
             for cell in cells.split('|') {
                 assert!(
-                    damage(cell).is_some_and(|why| why.contains(cause)),
+                    describe_mangling(cell).is_some_and(|why| why.contains(cause)),
                     "{cell}"
                 );
             }
@@ -123,7 +123,7 @@ mod tests {
         for cell in
             "3-2|1-2-14|1/2/3|22/23/24|MAR-01|May 1|1E2|1E-2|#12|2.1|Nan|3:02|1:2:3".split('|')
         {
-            assert_eq!(damage(cell), None);
+            assert_eq!(describe_mangling(cell), None);
         }
     }
 }
