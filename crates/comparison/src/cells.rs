@@ -17,7 +17,7 @@ const BALLOT_WORDS: &str = "ballots blank blanks cast in ins over overvotes regi
 
 /// Why a figure has no cell.
 #[derive(Clone)]
-pub(super) struct NoCell {
+pub(super) struct CellError {
     /// The cause, and the remedy if one is needed.
     pub(super) why: String,
     /// If the name is unknown, the write-ins of its contest: the sheet may count its votes there.
@@ -28,7 +28,7 @@ pub(super) struct NoCell {
 pub(super) struct CellFinder<'a> {
     layout: &'a Layout<'a>,
     /// A long table repeats the same few names for each precinct.
-    cache: BTreeMap<(usize, [&'a str; 4]), Result<Cell, NoCell>>,
+    cache: BTreeMap<(usize, [&'a str; 4]), Result<Cell, CellError>>,
 }
 
 impl<'a> CellFinder<'a> {
@@ -43,7 +43,7 @@ impl<'a> CellFinder<'a> {
         row: Row<'a>,
         index: usize,
         heading: &Heading,
-    ) -> Result<Cell, NoCell> {
+    ) -> Result<Cell, CellError> {
         let layout = self.layout;
         let columns = [
             layout.office_column,
@@ -78,7 +78,7 @@ struct RowLabels<'a> {
 
 impl RowLabels<'_> {
     /// If the row names a contest, all names are read within that contest.
-    fn cell_at(&self, index: usize, heading: &Heading) -> Result<Cell, NoCell> {
+    fn cell_at(&self, index: usize, heading: &Heading) -> Result<Cell, CellError> {
         let layout = self.layout;
         let names_no_group = is_no_figure(self.group)
             || self.group.eq_ignore_ascii_case("total")
@@ -95,12 +95,12 @@ impl RowLabels<'_> {
         let name = layout.table.header().get(index);
         let heading = name.and_then(|name| headings.find(name)).ok_or_else(|| {
             let label = layout.label(index);
-            NoCell::new(format!("`{label}` does not belong to the row's contest"))
+            CellError::new(format!("`{label}` does not belong to the row's contest"))
         })?;
         self.resolve_cell(headings, heading)
     }
 
-    fn contest_headings(&self) -> Result<&Headings, NoCell> {
+    fn contest_headings(&self) -> Result<&Headings, CellError> {
         let (office, headings) = (self.office, self.layout.headings);
         if office.is_empty() {
             return Ok(headings);
@@ -108,7 +108,7 @@ impl RowLabels<'_> {
         let district = Some(self.district).filter(|it| !is_no_figure(it));
         headings.for_named_contest(office, district).ok_or_else(|| {
             let district = district.map_or_else(String::new, |it| format!(" in district `{it}`"));
-            NoCell::new(non_candidate_reason(office).unwrap_or_else(|| {
+            CellError::new(non_candidate_reason(office).unwrap_or_else(|| {
                 format!(
                     "`{office}`{district} does not name one contest; write the name as on the results page"
                 )
@@ -127,7 +127,7 @@ impl RowLabels<'_> {
         }
     }
 
-    fn resolve_cell(&self, headings: &Headings, heading: &Heading) -> Result<Cell, NoCell> {
+    fn resolve_cell(&self, headings: &Headings, heading: &Heading) -> Result<Cell, CellError> {
         let group = match heading {
             Heading::Cell(cell) => return Ok(cell.clone()),
             Heading::Group(group) => Ok(group),
@@ -150,19 +150,19 @@ impl RowLabels<'_> {
             (Some(Heading::Column(column)), _) => Ok(Cell::of(*column, group?)),
             (Some(Heading::Cell(cell)), _) if group.is_err() => Ok(cell.clone()),
             (_, Some(column)) if name.is_empty() => Ok(Cell::of(column, group?)),
-            _ => Err(NoCell::new(format!(
+            _ => Err(CellError::new(format!(
                 "the sheet has no column `{name}`; write it as in the template"
             ))),
         }
     }
 
-    fn find_group<'h>(&self, headings: &'h Headings) -> Result<&'h GroupId, NoCell> {
+    fn find_group<'h>(&self, headings: &'h Headings) -> Result<&'h GroupId, CellError> {
         let name = self.group;
         headings.group(name).ok_or_else(|| {
             let is_blank = is_no_figure(name);
             match non_candidate_reason(if is_blank { self.office } else { name }) {
-                Some(why) => NoCell::new(why),
-                None => NoCell {
+                Some(why) => CellError::new(why),
+                None => CellError {
                     why: format!(
                         "`{name}` does not name one candidate; write the name as on the results page"
                     ),
@@ -173,7 +173,7 @@ impl RowLabels<'_> {
     }
 }
 
-impl NoCell {
+impl CellError {
     pub(super) const fn new(why: String) -> Self {
         let write_ins = None;
         Self { why, write_ins }

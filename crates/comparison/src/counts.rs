@@ -7,11 +7,11 @@ use lists::import::{RowSubject, UnitFinder};
 use serde::Serialize;
 use spreadsheet::Row;
 
-use super::cells::{COMPUTED_REASON, CellFinder, NoCell};
+use super::cells::{COMPUTED_REASON, CellError, CellFinder};
 use super::layout::Layout;
 use super::no_figure::is_no_figure;
-use super::splits::split_value;
-use super::statements::{AddedRows, FigureResolver, Notes, Statement, lines};
+use super::occurrences::{AddedRows, FigureResolver, Occurrence, RowRemarks, line_numbers};
+use super::splits::part_name;
 
 /// A campaign's figures.
 #[derive(Debug, Default)]
@@ -34,16 +34,16 @@ pub struct LeftOut {
 /// The index of a column of ways of voting, and the part that it names; `None` for the whole.
 type VotingMode = (usize, Option<Vec<String>>);
 
-struct Reader<'a> {
+struct CountsReader<'a> {
     layout: &'a Layout<'a>,
     roster: &'a Roster,
     cells: CellFinder<'a>,
-    units: BTreeMap<UnitId, BTreeMap<Cell, Vec<Statement<'a>>>>,
+    units: BTreeMap<UnitId, BTreeMap<Cell, Vec<Occurrence<'a>>>>,
     /// The write-ins that may lack votes, because the unit has votes for an unknown name.
     partial_write_ins: BTreeSet<(UnitId, GroupId)>,
     /// The rows and columns that name a cell, and have no figure that can be read.
     gaps: BTreeMap<(UnitId, Cell), Vec<(Row<'a>, usize)>>,
-    notes: Notes,
+    remarks: RowRemarks,
 }
 
 impl Counts {
@@ -56,17 +56,17 @@ impl Counts {
     /// As [`Self::read`], with the rows that were added.
     pub fn read_with_sums(layout: &Layout<'_>, roster: &Roster) -> (Self, Vec<AddedRows>) {
         let mut finder = UnitFinder::new(layout.table, &layout.precinct_columns, roster);
-        let mut reader = Reader {
+        let mut reader = CountsReader {
             layout,
             roster,
             cells: CellFinder::new(layout),
             units: BTreeMap::new(),
             partial_write_ins: BTreeSet::new(),
             gaps: BTreeMap::new(),
-            notes: Notes::default(),
+            remarks: RowRemarks::default(),
         };
         for row in layout.table.rows() {
-            let subject = if layout.is_derived(row) {
+            let subject = if layout.is_computed_row(row) {
                 RowSubject::Sum
             } else {
                 finder.find(row)
@@ -117,7 +117,7 @@ impl Counts {
     }
 }
 
-impl<'a> Reader<'a> {
+impl<'a> CountsReader<'a> {
     fn read_row(&mut self, unit: &UnitId, row: Row<'a>) {
         for &(index, heading) in &self.layout.figures {
             let cell = self.cells.find(row, index, heading);
@@ -132,10 +132,10 @@ impl<'a> Reader<'a> {
                 (Ok(cell), Ok(figure)) => {
                     let cells = self.units.entry(unit.clone()).or_default();
                     // Nearly every cell is stated once.
-                    let statements = cells.entry(cell).or_insert_with(|| Vec::with_capacity(1));
-                    statements.push(Statement { row, index, figure });
+                    let occurrences = cells.entry(cell).or_insert_with(|| Vec::with_capacity(1));
+                    occurrences.push(Occurrence { row, index, figure });
                 }
-                (Err(NoCell { why, write_ins }), figure) => {
+                (Err(CellError { why, write_ins }), figure) => {
                     if let (Some(group), Ok(1..) | Err(_)) = (write_ins, figure) {
                         self.partial_write_ins.insert((unit.clone(), group));
                     }
@@ -151,39 +151,39 @@ impl<'a> Reader<'a> {
     }
 
     /// Refuses the cell of a contest that the unit does not have.
-    fn check_on_sheet(&self, unit: &UnitId, cell: Cell) -> Result<Cell, NoCell> {
-        if let Some(rules) = &self.layout.headings.whole
+    fn check_on_sheet(&self, unit: &UnitId, cell: Cell) -> Result<Cell, CellError> {
+        if let Some(rules) = &self.layout.headings.contest_rules
             && let (Some(unit), Some(row)) = (self.roster.unit(unit), &cell.group)
             && rules.of_unit(unit).row_name(row).is_none()
         {
             let why = "figures of a contest that is not on the precinct's sheet";
-            return Err(NoCell::new(why.to_owned()));
+            return Err(CellError::new(why.to_owned()));
         }
         Ok(cell)
     }
 
     fn leave_out(&mut self, row: Row<'_>, why: impl Into<String>) {
-        self.notes.leave_out([row.line()], why.into());
+        self.remarks.leave_out([row.line()], why.into());
     }
 
     /// Whether a cell has a number of the room or of a contest, and not of a candidate.
     fn is_room_figure(&self, cell: &Cell) -> bool {
-        let whole = self.layout.headings.whole.as_ref();
+        let whole = self.layout.headings.contest_rules.as_ref();
         let is_of_contest = |row: &GroupId| whole.is_some_and(|rules| rules.group(row).is_none());
         cell.group.as_ref().is_none_or(is_of_contest)
     }
 
     /// The shared numbers that the table splits by way of voting. It may split the ballots and repeat the registered
     /// voters, and two parts may be equal by chance. So most units decide.
-    fn split_figures(&self) -> BTreeSet<ColumnId> {
+    fn split_room_columns(&self) -> BTreeSet<ColumnId> {
         let mut balances: BTreeMap<ColumnId, i64> = BTreeMap::new();
-        for (cell, statements) in self.units.values().flatten() {
-            let Some((first, later)) = statements.split_first() else {
+        for (cell, occurrences) in self.units.values().flatten() {
+            let Some((first, later)) = occurrences.split_first() else {
                 continue;
             };
             let has_parts = |mode: &usize| {
-                let differs = |it: &Statement<'_>| {
-                    split_value(it.row.cell(*mode)) != split_value(first.row.cell(*mode))
+                let differs = |it: &Occurrence<'_>| {
+                    part_name(it.row.cell(*mode)) != part_name(first.row.cell(*mode))
                 };
                 later.iter().any(differs)
             };
@@ -205,9 +205,9 @@ impl<'a> Reader<'a> {
         let mut counts: BTreeMap<VotingMode, usize> = BTreeMap::new();
         let mut total = 0;
         let cells = self.units.values().flatten();
-        for (_, statements) in cells.filter(|(cell, _)| !self.is_room_figure(cell)) {
+        for (_, occurrences) in cells.filter(|(cell, _)| !self.is_room_figure(cell)) {
             total += 1;
-            for mode in self.modes_in(statements) {
+            for mode in self.modes_in(occurrences) {
                 *counts.entry(mode).or_default() += 1;
             }
         }
@@ -215,11 +215,11 @@ impl<'a> Reader<'a> {
         counts.into_keys().collect()
     }
 
-    fn modes_in(&self, statements: &[Statement<'_>]) -> BTreeSet<VotingMode> {
+    fn modes_in(&self, occurrences: &[Occurrence<'_>]) -> BTreeSet<VotingMode> {
         let columns = self.layout.splits.modes.iter();
         let modes = columns.flat_map(|&column| {
-            let values = statements.iter().map(move |it| it.row.cell(column));
-            values.map(move |value| (column, split_value(value)))
+            let values = occurrences.iter().map(move |it| it.row.cell(column));
+            values.map(move |value| (column, part_name(value)))
         });
         modes.collect()
     }
@@ -229,8 +229,8 @@ impl<'a> Reader<'a> {
         let usual_modes = self.usual_modes();
         let mut units = std::mem::take(&mut self.units);
         for cells in units.values_mut() {
-            cells.retain(|cell, statements| {
-                let present_modes = self.modes_in(statements);
+            cells.retain(|cell, occurrences| {
+                let present_modes = self.modes_in(occurrences);
                 let mut missing_modes = usual_modes.difference(&present_modes).filter(|(column, _)| !present_modes.contains(&(*column, None)));
                 let Some((_, Some(name))) = missing_modes.next().filter(|_| !self.is_room_figure(cell)) else {
                     return true;
@@ -239,19 +239,19 @@ impl<'a> Reader<'a> {
                     "the part `{}`, which most figures have, is missing; write 0 if it had no votes",
                     name.join(" ")
                 );
-                self.notes.leave_out(lines(statements), why);
+                self.remarks.leave_out(line_numbers(occurrences), why);
                 false
             });
         }
         self.units = units;
     }
 
-    /// Whether a place without a figure may be a part of the sum of these statements. A stated total has all parts, and
+    /// Whether a place without a figure may be a part of the sum of these occurrences. A stated total has all parts, and
     /// an empty copy of a row is none.
     fn is_missing_part(
         &self,
         (row, index): (Row<'_>, usize),
-        statements: &[Statement<'_>],
+        occurrences: &[Occurrence<'_>],
         is_room_figure: bool,
     ) -> bool {
         let splits = &self.layout.splits;
@@ -262,10 +262,10 @@ impl<'a> Reader<'a> {
         };
         let parts = |row: Row<'_>| -> Vec<_> {
             let values = columns.iter().map(|it| row.cell(*it));
-            values.map(split_value).collect()
+            values.map(part_name).collect()
         };
         let (own_parts, text) = (parts(row), row.cell(index));
-        let covers_gap = |it: &Statement<'_>| {
+        let covers_gap = |it: &Occurrence<'_>| {
             let other = parts(it.row);
             if other != own_parts {
                 let mut pairs = other.iter().zip(&own_parts);
@@ -277,50 +277,54 @@ impl<'a> Reader<'a> {
                 && (is_room_figure || labels.all(|&label| it.row.cell(label) == row.cell(label)))
         };
         let is_total = own_parts.iter().all(Option::is_none)
-            && statements.iter().all(|it| parts(it.row) != own_parts);
-        !is_total && !statements.iter().any(covers_gap)
+            && occurrences.iter().all(|it| parts(it.row) != own_parts);
+        !is_total && !occurrences.iter().any(covers_gap)
     }
 
     /// The one figure of each of a unit's cells.
     fn resolve_figures(
         &mut self,
         unit: &UnitId,
-        cells: BTreeMap<Cell, Vec<Statement<'a>>>,
-        split_figures: &BTreeSet<ColumnId>,
+        cells: BTreeMap<Cell, Vec<Occurrence<'a>>>,
+        split_room_columns: &BTreeSet<ColumnId>,
     ) -> BTreeMap<Cell, u64> {
         let layout = self.layout;
         let (split_columns, mut figures) = (layout.splits.columns(), BTreeMap::new());
-        for (cell, statements) in cells {
+        for (cell, occurrences) in cells {
             let write_ins = cell.group.clone().map(|group| (unit.clone(), group));
             if write_ins.is_some_and(|it| self.partial_write_ins.contains(&it)) {
                 let why = "the sheet's write-ins may include the votes for names that are not known; correct those \
                            names, or add their votes here";
-                self.notes.leave_out(lines(&statements), why.to_owned());
+                self.remarks
+                    .leave_out(line_numbers(&occurrences), why.to_owned());
                 continue;
             }
             let is_room_figure = self.is_room_figure(&cell);
             let gaps = self.gaps.remove(&(unit.clone(), cell.clone()));
-            let is_missing = |gap: &_| self.is_missing_part(*gap, &statements, is_room_figure);
+            let is_missing = |gap: &_| self.is_missing_part(*gap, &occurrences, is_room_figure);
             if let Some((row, _)) = gaps.into_iter().flatten().find(is_missing) {
                 let why = "a part of this figure is hidden or cannot be read, so the figure is not compared; write every \
                            part as a number, also 0";
-                self.notes
-                    .leave_out(lines(&statements).chain([row.line()]), why.to_owned());
+                self.remarks.leave_out(
+                    line_numbers(&occurrences).chain([row.line()]),
+                    why.to_owned(),
+                );
                 continue;
             }
             // A party beside a shared number is that of the row's candidate, or has its own primary.
-            let columns: &[usize] = match (is_room_figure, split_figures.contains(&cell.column)) {
-                (false, _) => &split_columns,
-                (true, true) => &layout.splits.modes,
-                (true, false) => &[],
-            };
+            let columns: &[usize] =
+                match (is_room_figure, split_room_columns.contains(&cell.column)) {
+                    (false, _) => &split_columns,
+                    (true, true) => &layout.splits.modes,
+                    (true, false) => &[],
+                };
             let resolver = FigureResolver {
                 layout,
                 unit,
                 may_repeat: is_room_figure && layout.has_several_rows_for_unit(),
-                notes: &mut self.notes,
+                remarks: &mut self.remarks,
             };
-            if let Some(figure) = resolver.figure(&statements, columns) {
+            if let Some(figure) = resolver.figure(&occurrences, columns) {
                 figures.insert(cell, figure);
             }
         }
@@ -329,15 +333,15 @@ impl<'a> Reader<'a> {
 
     fn finish(mut self) -> (Counts, Vec<AddedRows>) {
         self.drop_partial_figures();
-        let split_figures = self.split_figures();
+        let split_room_columns = self.split_room_columns();
         let mut units = BTreeMap::new();
         for (unit, cells) in std::mem::take(&mut self.units) {
-            let figures = self.resolve_figures(&unit, cells, &split_figures);
+            let figures = self.resolve_figures(&unit, cells, &split_room_columns);
             if !figures.is_empty() {
                 units.insert(unit, figures);
             }
         }
-        let (layout, Notes { left_out, added }) = (self.layout, self.notes);
+        let (layout, RowRemarks { left_out, added }) = (self.layout, self.remarks);
         let entry = |(why, lines)| LeftOut { lines, why };
         let mut left_out: Vec<_> = left_out.into_iter().map(entry).collect();
         left_out.sort_by_key(|it| it.lines.first().copied());

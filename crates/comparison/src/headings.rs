@@ -47,7 +47,7 @@ impl Heading {
     }
 
     /// Whether it belongs to one candidate or contest.
-    const fn names_row(&self) -> bool {
+    const fn is_row_specific(&self) -> bool {
         matches!(
             self,
             Self::Group(_) | Self::Cell(Cell { group: Some(_), .. })
@@ -62,7 +62,7 @@ pub struct Headings {
     candidates: Vec<Candidate>,
     contests: Vec<Contest>,
     /// The rules, if they have contests.
-    pub(super) whole: Option<Rules>,
+    pub(super) contest_rules: Option<Rules>,
 }
 
 #[derive(Debug, Clone)]
@@ -134,7 +134,7 @@ impl Headings {
         let mut headings = Self::default();
         let mut contests = Vec::new();
         for (part, contest) in rules.parts().filter_map(|it| Some((it, it.contest()?))) {
-            let keys = [key(contest.id.as_str()), key(&contest.name)];
+            let keys = [heading_key(contest.id.as_str()), heading_key(&contest.name)];
             let contest_headings = Self::for_contest(part, &keys);
             if default_contest == Some(contest.id) {
                 headings.names.clone_from(&contest_headings.names);
@@ -152,11 +152,11 @@ impl Headings {
             });
         }
         headings.add_meanings(contests.iter().flat_map(|it| it.headings.names.clone()));
-        let contest_keys = CONTEST_NAMES.into_iter().map(key);
+        let contest_keys = CONTEST_NAMES.into_iter().map(heading_key);
         headings.add(contest_keys.map(|key| (key, Heading::ContestNames)));
         Self {
             contests,
-            whole: Some(rules.clone()),
+            contest_rules: Some(rules.clone()),
             ..headings
         }
     }
@@ -171,8 +171,8 @@ impl Headings {
             candidate.report_id = rules.whole_group(&candidate.id);
         }
         let names = headings.names.clone().into_iter();
-        let names =
-            names.filter_map(|(name, meaning)| Some((name, meaning.filter(Heading::names_row)?)));
+        let names = names
+            .filter_map(|(name, meaning)| Some((name, meaning.filter(Heading::is_row_specific)?)));
         headings.add(names.flat_map(|(name, heading)| {
             keys.iter()
                 .map(move |key| (format!("{key}{name}"), heading.clone()))
@@ -184,7 +184,8 @@ impl Headings {
         let mut headings = Self::default();
         let form = rules.form();
         let cells = rules.cells();
-        headings.add(cells.map(|cell| (key(&cell_name(rules, &cell)), Heading::Cell(cell))));
+        headings
+            .add(cells.map(|cell| (heading_key(&cell_name(rules, &cell)), Heading::Cell(cell))));
         let room = form.room().iter();
         let room = room.map(|it| (it, Heading::Cell(Cell::total(it.id))));
         let columns = form.columns().iter().map(|it| (it, Heading::Column(it.id)));
@@ -192,7 +193,9 @@ impl Headings {
             column_keys(column).map(move |key| (key, heading.clone()))
         }));
         let groups = || rules.groups().iter();
-        headings.add(groups().flat_map(|group| group_headings(rules, group, &key(&group.name))));
+        headings.add(
+            groups().flat_map(|group| group_headings(rules, group, &heading_key(&group.name))),
+        );
         let short_names: Vec<(&Group, Vec<String>)> =
             groups().map(|it| (it, short_keys(it))).collect();
         // The id `ruiz` must not take the last name of another Ruiz.
@@ -200,12 +203,14 @@ impl Headings {
             let mut other_groups = short_names.iter().filter(|(other, _)| other.id != group.id);
             other_groups.any(|(_, keys)| keys.contains(id))
         };
-        let ids = groups().map(|group| (group, key(group.id.as_str())));
+        let ids = groups().map(|group| (group, heading_key(group.id.as_str())));
         let ids = ids.filter(|(group, id)| !is_shared(group, id));
         headings.add(ids.flat_map(|(group, id)| group_headings(rules, group, &id)));
         let long_table_headings = LONG_TABLE_HEADINGS.iter();
         headings.add(long_table_headings.flat_map(|(names, heading)| {
-            names.split(", ").map(|name| (key(name), heading.clone()))
+            names
+                .split(", ")
+                .map(|name| (heading_key(name), heading.clone()))
         }));
         headings.add(short_names.iter().flat_map(|(group, keys)| {
             keys.iter()
@@ -236,20 +241,21 @@ impl Headings {
     }
 
     pub(super) fn find(&self, name: &str) -> Option<&Heading> {
-        self.names.get(&key(name))?.as_ref()
+        self.names.get(&heading_key(name))?.as_ref()
     }
 
     /// The one candidate that a value names. Unlike a heading, it may have more words than the candidate's name.
     pub(super) fn group(&self, name: &str) -> Option<&GroupId> {
-        let meaning = self.names.get(&key(name));
+        let meaning = self.names.get(&heading_key(name));
         if let Some(Some(Heading::Group(group))) = meaning {
             return Some(group);
         }
         let (all, parsed_name) = (|| self.candidates.iter(), Name::parse(name));
         let has_id = |it: &&Candidate| it.id.as_str() == name || it.report_id.as_str() == name;
         let is_shared = matches!(meaning, Some(None));
-        let candidate = only_item(all().filter(has_id))
-            .or_else(|| only_item(all().filter(|it| !is_shared && parsed_name.fits(&it.name))));
+        let candidate = only_item(all().filter(has_id)).or_else(|| {
+            only_item(all().filter(|it| !is_shared && parsed_name.is_compatible(&it.name)))
+        });
         candidate.map(|it| &it.report_id)
     }
 
@@ -261,7 +267,7 @@ impl Headings {
 
     /// What a name means in the first contest that has it.
     pub(super) fn find_in_any_contest(&self, name: &str) -> Option<&Heading> {
-        let name = key(name);
+        let name = heading_key(name);
         let mut contests = self.contests.iter();
         contests.find_map(|it| it.headings.names.get(&name)?.as_ref())
     }
@@ -274,7 +280,7 @@ impl Headings {
             only_item(all().filter(|it| it.loose_keys.first() == Some(&name)))
                 .or_else(|| only_item(all().filter(|it| it.loose_keys.contains(&name))))
         };
-        let exact_key = key(office);
+        let exact_key = heading_key(office);
         district
             .and_then(|district| find_loosely(&format!("{office} {district}")))
             .or_else(|| only_item(all().filter(|it| it.keys.contains(&exact_key))))
@@ -326,7 +332,9 @@ impl Headings {
 
 /// Whether a column with this name has the row's contest.
 pub(super) fn is_contest_heading(name: &str) -> bool {
-    CONTEST_NAMES.into_iter().any(|it| key(it) == key(name))
+    CONTEST_NAMES
+        .into_iter()
+        .any(|it| heading_key(it) == heading_key(name))
 }
 
 fn only_item<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
@@ -355,8 +363,8 @@ fn group_headings(rules: &Rules, group: &Group, name: &str) -> Vec<(String, Head
 fn column_keys(column: &Column) -> impl Iterator<Item = String> {
     let synonyms = SYNONYMS.iter().filter(|(id, _)| *id == column.id.as_str());
     let synonyms = synonyms.flat_map(|(_, names)| names.split(", "));
-    let names = [column.id.as_str(), &column.name].map(key);
-    names.into_iter().chain(synonyms.map(key))
+    let names = [column.id.as_str(), &column.name].map(heading_key);
+    names.into_iter().chain(synonyms.map(heading_key))
 }
 
 /// `Biden` and `Biden, Joe` for `Joe Biden (I)`, and `ruiz` for the id `01-ruiz`. A number alone is no name.
@@ -364,17 +372,17 @@ fn short_keys(group: &Group) -> Vec<String> {
     let words = text::words(&group.name);
     let halves = (1..words.len()).filter_map(|index| words.split_at_checked(index));
     let names = halves.flat_map(|(first, last)| [last.concat(), [last, first].concat().concat()]);
-    let id = key(group.id.as_str().trim_start_matches(char::is_numeric));
+    let id = heading_key(group.id.as_str().trim_start_matches(char::is_numeric));
     names
         .chain(Name::parse(&group.name).short_forms())
         .chain([id])
-        .chain(group.id.is_write_ins().then(|| key("write-in")))
+        .chain(group.id.is_write_ins().then(|| heading_key("write-in")))
         .filter(|name| name.contains(char::is_alphabetic))
         .collect()
 }
 
 /// A name without case, accents, punctuation and words that tell nothing apart. `Biden %` stays different from `Biden`.
-fn key(name: &str) -> String {
+fn heading_key(name: &str) -> String {
     let words = text::words(&name.replace('%', " percent "));
     let is_one_word = words.len() == 1;
     let has_number = words.iter().any(|word| word == "1" || word == "2");

@@ -7,7 +7,7 @@ use lists::import::{Choice, ColumnKind, Columns};
 use spreadsheet::{Row, Table};
 
 use super::headings::{Heading, Headings, PLACE_KINDS, cell_name, is_contest_heading};
-use super::splits::{Splits, is_split_heading};
+use super::splits::{SplitColumns, is_split_heading};
 
 /// Tally's own tables: headings that only they have, and the columns that name a precinct.
 const EXPORT_LAYOUTS: [([&str; 2], [&str; 3]); 3] = [
@@ -45,7 +45,7 @@ pub struct Layout<'a> {
     /// The same column, which a table may also have if the election has no contests.
     pub(super) office_column: Option<usize>,
     pub(super) district_column: Option<usize>,
-    pub(super) splits: Splits,
+    pub(super) splits: SplitColumns,
     /// The sheet's column if neither heading nor row names one.
     pub(super) default_column: Option<ColumnId>,
     /// Whether the sheet has one figure for each candidate.
@@ -89,7 +89,7 @@ impl<'a> Layout<'a> {
             contest_column: index_of(Heading::ContestNames),
             office_column: None,
             district_column: None,
-            splits: Splits::default(),
+            splits: SplitColumns::default(),
             default_column: default_column(headings, rules, choices)?,
             has_one_column: rules.form().columns().len() == 1,
             is_export: export.is_some(),
@@ -114,7 +114,7 @@ impl<'a> Layout<'a> {
         self.office_column = contest_column.or_else(|| find_heading(is_contest_heading));
         self.district_column = contest_column.and_then(|_| find_heading(is_district_heading));
         if !self.is_export {
-            self.splits = Splits::new(self.table, self.other_columns().into_iter());
+            self.splits = SplitColumns::new(self.table, self.other_columns().into_iter());
         }
     }
 
@@ -178,7 +178,7 @@ impl<'a> Layout<'a> {
     }
 
     /// Whether a row of one of Tally's own tables has a sum, or a figure that is on no sheet.
-    pub(super) fn is_derived(&self, row: Row<'_>) -> bool {
+    pub(super) fn is_computed_row(&self, row: Row<'_>) -> bool {
         self.is_export
             && (!["", "precinct", "Precinct", "satellite"].contains(&row.text("level"))
                 || !matches!(row.text("basis"), "" | "reported")

@@ -21,9 +21,9 @@ mod layout;
 mod listing;
 mod names;
 mod no_figure;
+mod occurrences;
 mod published;
 mod splits;
-mod statements;
 mod template;
 
 pub use comparison::{Comparison, DifferingUnit};
@@ -32,6 +32,6 @@ pub use effect::{Effect, Lead, Shift};
 pub use headings::{Headings, PLACE_KINDS, cell_name};
 pub use layout::{Choices, Layout};
 pub use listing::{Listing, PartListing};
+pub use occurrences::AddedRows;
 pub use published::PublishedSheets;
-pub use statements::AddedRows;
 pub use template::{template, template_of};

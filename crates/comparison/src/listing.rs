@@ -13,8 +13,8 @@ use crate::counts::LeftOut;
 use crate::effect::{Effect, Lead, Shift};
 use crate::headings::cell_name;
 use crate::layout::Layout;
+use crate::occurrences::AddedRows;
 use crate::published::PublishedSheets;
-use crate::statements::AddedRows;
 
 /// How many causes or precincts the text names in one list, and how many lines for one cause.
 const MAX_LISTED: usize = 30;
@@ -280,12 +280,12 @@ impl<'a> PartListing<'a> {
         }
         let differing_cells = differing.iter().map(|it| it.cells.len()).sum();
         let different = figures(differing_cells, differing.len());
-        let top_note = (self.listed_units.len() < differing.len())
+        let top_remark = (self.listed_units.len() < differing.len())
             .then(|| format!("; --top lists {}", self.listed_units.len()));
         let [published, claimed] = self.comparison.headlines(self.published);
         vec![
             compared_line,
-            format!("Different: {different}{}.", top_note.unwrap_or_default()),
+            format!("Different: {different}{}.", top_remark.unwrap_or_default()),
             format!("Published: {published}"),
             format!("With your figures: {claimed}"),
         ]

@@ -24,9 +24,9 @@ impl Name {
     }
 
     /// Whether nothing in one name contradicts the other. A running mate may be missing.
-    pub(super) fn fits(&self, other: &Self) -> bool {
+    pub(super) fn is_compatible(&self, other: &Self) -> bool {
         let mut pairs = self.0.iter().zip(&other.0).peekable();
-        pairs.peek().is_some() && pairs.all(|(one, other)| one.fits(other))
+        pairs.peek().is_some() && pairs.all(|(one, other)| one.is_compatible(other))
     }
 
     /// The usual short forms, each in small letters and without spaces.
@@ -63,7 +63,7 @@ impl Person {
         })
     }
 
-    fn fits(&self, other: &Self) -> bool {
+    fn is_compatible(&self, other: &Self) -> bool {
         let (one, another) = (self.given_names.as_slice(), other.given_names.as_slice());
         let is_subset = |is_same: fn(&str, &str) -> bool| {
             is_subsequence(one, another, is_same) || is_subsequence(another, one, is_same)
@@ -126,7 +126,7 @@ mod tests {
             ("1", "Option 1", false),
             ("", ticket, false),
         ] {
-            let fits = Name::parse(one).fits(&Name::parse(other));
+            let fits = Name::parse(one).is_compatible(&Name::parse(other));
             assert_eq!(fits, expected, "{one}, {other}");
         }
     }

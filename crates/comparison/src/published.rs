@@ -53,7 +53,8 @@ impl PublishedSheets {
             let groups = row.groups.iter().rev().map(|it| (it.group.as_str(), it));
             let groups: BTreeMap<&str, &GroupResult> = groups.collect();
             let cells = rules.of_unit(unit).cells();
-            let cells = cells.map(|cell| figure(row, &groups, &cell).map(|figure| (cell, figure)));
+            let cells = cells
+                .map(|cell| published_figure(row, &groups, &cell).map(|figure| (cell, figure)));
             let cells = cells.collect::<Option<Vec<_>>>().ok_or_else(mismatch)?;
             sheets.insert(unit.id.clone(), Worksheet::new(cells, Vec::new()));
         }
@@ -125,7 +126,11 @@ fn pool_attendance(pool: &Pool, site: &UnitResult) -> Option<u64> {
 }
 
 /// The form of Iowa 2020 has fields of its own; every other form has its numbers by column.
-fn figure(unit: &UnitResult, groups: &BTreeMap<&str, &GroupResult>, cell: &Cell) -> Option<u64> {
+fn published_figure(
+    unit: &UnitResult,
+    groups: &BTreeMap<&str, &GroupResult>,
+    cell: &Cell,
+) -> Option<u64> {
     if cell.column == ColumnId::ATTENDEES {
         return Some(unit.attendees);
     }

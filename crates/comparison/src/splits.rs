@@ -33,7 +33,7 @@ const MAX_UNCLEAR_COLUMNS: usize = 32;
 
 /// The indexes of the columns that have neither figures nor their names, by what they say about two rows.
 #[derive(Debug, Default)]
-pub(super) struct Splits {
+pub(super) struct SplitColumns {
     /// They name a way of voting.
     pub(super) modes: Vec<usize>,
     /// They name a party.
@@ -42,7 +42,7 @@ pub(super) struct Splits {
     pub(super) unclear: Vec<usize>,
 }
 
-impl Splits {
+impl SplitColumns {
     /// Sorts these columns of a table.
     pub(super) fn new(table: &Table, columns: impl Iterator<Item = usize>) -> Self {
         let mut splits = Self::default();
@@ -50,8 +50,7 @@ impl Splits {
             let name = words(table.header().get(index).map_or("", String::as_str));
             let cells = table.rows().map(|row| row.cell(index));
             let values = cells.filter(|cell| !is_no_figure(cell));
-            let values: Vec<Vec<String>> =
-                values.filter_map(split_value).take(SAMPLE_SIZE).collect();
+            let values: Vec<Vec<String>> = values.filter_map(part_name).take(SAMPLE_SIZE).collect();
             let mut all_words = values.iter().flatten();
             let has_words = all_words.any(|word| word.contains(char::is_alphabetic));
             let most_values_have = |known: &str| {
@@ -89,7 +88,7 @@ pub(super) fn is_split_heading(name: &str) -> bool {
 }
 
 /// The part that a value of a splitting column names. `None` for the whole: `Total`, `All`, or nothing.
-pub(super) fn split_value(value: &str) -> Option<Vec<String>> {
+pub(super) fn part_name(value: &str) -> Option<Vec<String>> {
     let name = words(value);
     let is_whole =
         is_no_figure(value) || name.iter().any(is_sum_word) || has_any(&name, "all combined");

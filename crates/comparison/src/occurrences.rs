@@ -10,11 +10,11 @@ use text::words;
 
 use super::layout::Layout;
 use super::names::{Name, split_remarks};
-use super::splits::split_value;
+use super::splits::part_name;
 
 /// One place at which the table states a cell.
 #[derive(Clone, Copy)]
-pub(super) struct Statement<'a> {
+pub(super) struct Occurrence<'a> {
     pub(super) row: Row<'a>,
     pub(super) index: usize,
     pub(super) figure: u64,
@@ -34,54 +34,58 @@ pub struct AddedRows {
 
 /// What a person is told about the rows.
 #[derive(Default)]
-pub(super) struct Notes {
+pub(super) struct RowRemarks {
     /// The line numbers for each cause.
     pub(super) left_out: BTreeMap<String, BTreeSet<u64>>,
     /// By the index of the column.
     pub(super) added: BTreeMap<usize, AddedRows>,
 }
 
-/// The statements of one cell are judged together.
+/// The occurrences of one cell are judged together.
 pub(super) struct FigureResolver<'a> {
     pub(super) layout: &'a Layout<'a>,
     pub(super) unit: &'a UnitId,
     /// Whether the table is expected to repeat this figure, as it repeats the ballots beside each candidate.
     pub(super) may_repeat: bool,
-    pub(super) notes: &'a mut Notes,
+    pub(super) remarks: &'a mut RowRemarks,
 }
 
 /// A row that was added: the column that splits, the line, and whether it is a total.
 type AddedLine = (usize, u64, bool);
 
-impl Notes {
+impl RowRemarks {
     pub(super) fn leave_out(&mut self, lines: impl IntoIterator<Item = u64>, why: String) {
         self.left_out.entry(why).or_default().extend(lines);
     }
 }
 
-/// The line of each statement.
-pub(super) fn lines(statements: &[Statement<'_>]) -> impl Iterator<Item = u64> {
-    statements.iter().map(|it| it.row.line())
+/// The line of each occurrence.
+pub(super) fn line_numbers(occurrences: &[Occurrence<'_>]) -> impl Iterator<Item = u64> {
+    occurrences.iter().map(|it| it.row.line())
 }
 
 impl FigureResolver<'_> {
     /// The figure, if the table has one. Rows that differ in one of `columns` are parts of it.
-    pub(super) fn figure(mut self, statements: &[Statement<'_>], columns: &[usize]) -> Option<u64> {
+    pub(super) fn figure(
+        mut self,
+        occurrences: &[Occurrence<'_>],
+        columns: &[usize],
+    ) -> Option<u64> {
         let mut addends = Vec::new();
-        let figure = self.sum(statements, columns, &mut addends)?;
+        let figure = self.sum(occurrences, columns, &mut addends)?;
         if !addends.is_empty()
-            && let Some(column) = self.ambiguous_column(statements)
+            && let Some(column) = self.ambiguous_column(occurrences)
         {
-            self.leave_out_unclear(statements, column);
+            self.leave_out_unclear(occurrences, column);
             return None;
         }
         if figure > MAX_WRITTEN {
             let why = "the sum of these rows is too large; look for a digit too many".to_owned();
-            self.notes.leave_out(lines(statements), why);
+            self.remarks.leave_out(line_numbers(occurrences), why);
             return None;
         }
         for (column, line, is_total) in addends {
-            let added = self.notes.added.entry(column).or_default();
+            let added = self.remarks.added.entry(column).or_default();
             if is_total {
                 added.totals.insert(line);
             } else {
@@ -94,26 +98,26 @@ impl FigureResolver<'_> {
     /// Adds column by column, so that each party's line may have its own ways of voting and its own total.
     fn sum(
         &mut self,
-        statements: &[Statement<'_>],
+        occurrences: &[Occurrence<'_>],
         columns: &[usize],
         addends: &mut Vec<AddedLine>,
     ) -> Option<u64> {
         let (&column, rest) = match columns.split_first() {
-            Some(split) if statements.len() > 1 => split,
-            Some(_) | None => return self.agreed_figure(statements),
+            Some(split) if occurrences.len() > 1 => split,
+            Some(_) | None => return self.agreed_figure(occurrences),
         };
-        let mut parts: BTreeMap<Option<Vec<String>>, Vec<Statement<'_>>> = BTreeMap::new();
-        for it in statements {
-            let name = split_value(it.row.cell(column));
+        let mut parts: BTreeMap<Option<Vec<String>>, Vec<Occurrence<'_>>> = BTreeMap::new();
+        for it in occurrences {
+            let name = part_name(it.row.cell(column));
             parts.entry(name).or_default().push(*it);
         }
         if parts.len() == 1 {
-            return self.sum(statements, rest, addends);
+            return self.sum(occurrences, rest, addends);
         }
         let (mut sum, mut total) = (0_u64, None);
         for (name, part) in &parts {
             let figure = self.sum(part, rest, addends)?;
-            addends.extend(lines(part).map(|line| (column, line, name.is_none())));
+            addends.extend(line_numbers(part).map(|line| (column, line, name.is_none())));
             if name.is_some() {
                 sum = sum.saturating_add(figure);
             } else {
@@ -126,18 +130,18 @@ impl FigureResolver<'_> {
                  correct it, or name its part",
                 self.layout.label(column)
             );
-            self.notes.leave_out(lines(statements), why);
+            self.remarks.leave_out(line_numbers(occurrences), why);
             return None;
         }
         Some(sum)
     }
 
-    /// The figure of statements that no known column tells apart.
-    fn agreed_figure(&mut self, statements: &[Statement<'_>]) -> Option<u64> {
-        let (first, later) = statements.split_first()?;
+    /// The figure of occurrences that no known column tells apart.
+    fn agreed_figure(&mut self, occurrences: &[Occurrence<'_>]) -> Option<u64> {
+        let (first, later) = occurrences.split_first()?;
         let mut rows = later.iter().filter(|_| !self.may_repeat);
         if let Some(column) = rows.find_map(|it| self.unclear_column(first.row, it.row)) {
-            self.leave_out_unclear(statements, column);
+            self.leave_out_unclear(occurrences, column);
             return None;
         }
         let all_agree = later.iter().all(|it| it.figure == first.figure);
@@ -154,7 +158,7 @@ impl FigureResolver<'_> {
                 format!("`{}` is listed more than once; {outcome}", self.unit)
             };
             let line_pair = [first.row.line(), other.row.line()];
-            self.notes.leave_out(line_pair, why);
+            self.remarks.leave_out(line_pair, why);
         }
         all_agree.then_some(first.figure)
     }
@@ -169,9 +173,9 @@ impl FigureResolver<'_> {
     }
 
     /// A column by which rows of one cell may be about two offices, or two people with one last name.
-    fn ambiguous_column(&self, statements: &[Statement<'_>]) -> Option<usize> {
+    fn ambiguous_column(&self, occurrences: &[Occurrence<'_>]) -> Option<usize> {
         let layout = self.layout;
-        let (first, later) = statements.split_first()?;
+        let (first, later) = occurrences.split_first()?;
         let differs = |index: usize, is_equal: fn(&str, &str) -> bool| {
             let first_value = first.row.cell(index);
             let mut values = later.iter().map(|it| it.row.cell(index));
@@ -184,16 +188,16 @@ impl FigureResolver<'_> {
         offices.or_else(|| names.filter(|index| differs(*index, is_same_name)))
     }
 
-    fn leave_out_unclear(&mut self, statements: &[Statement<'_>], column: usize) {
+    fn leave_out_unclear(&mut self, occurrences: &[Occurrence<'_>], column: usize) {
         let why = format!(
             "rows for one figure differ in `{}`, and are not compared; if they are its parts, name each in a column \
              `mode`, or else keep one",
             self.layout.label(column)
         );
-        self.notes.leave_out(lines(statements), why);
+        self.remarks.leave_out(line_numbers(occurrences), why);
     }
 }
 
 fn is_same_name(one: &str, other: &str) -> bool {
-    Name::parse(one).fits(&Name::parse(other))
+    Name::parse(one).is_compatible(&Name::parse(other))
 }
