@@ -22,7 +22,7 @@
 
 mod arrivals;
 mod audit;
-mod counted;
+mod night_count;
 mod places;
 mod pools;
 mod published;
@@ -33,7 +33,7 @@ mod stamp;
 
 pub use arrivals::{Arrival, arrivals};
 pub use audit::{Audit, ExactSdes, Fraction, PlacedFinding, Population, Reproduction, Subject};
-pub use counted::{NightCount, State, has_vote_files, is_vote_file};
+pub use night_count::{NightCount, State, has_vote_files, is_vote_file};
 pub use places::{Places, UnitLabel};
 pub use published::Published;
 pub use series::{Series, Step, snapshot_files};

@@ -58,12 +58,12 @@ impl Places {
     /// Reads `precincts.csv` and `counties.csv` from a folder. The pools of satellites come from `rules`.
     pub fn read(dir: &Path, rules: &Rules) -> Result<Self, TableError> {
         let county_table = Table::read(&table_in(dir, "counties"), &COUNTY_COLUMNS)?;
-        let counties = counties(&county_table)?;
+        let counties = parse_counties(&county_table)?;
         let table = Table::read(&table_in(dir, "precincts"), &UNIT_COLUMNS)?;
         let mut units = BTreeMap::new();
         let mut labels = BTreeMap::new();
         for row in table.rows() {
-            let unit = unit(row, rules, &counties)?;
+            let unit = parse_unit(row, rules, &counties)?;
             let feed_id = row.text("precinct_id").to_owned();
             let label = UnitLabel {
                 unit: unit.id.clone(),
@@ -106,7 +106,7 @@ impl Places {
     }
 }
 
-fn counties(table: &Table) -> Result<BTreeMap<CountyId, County>, TableError> {
+fn parse_counties(table: &Table) -> Result<BTreeMap<CountyId, County>, TableError> {
     let mut counties = BTreeMap::new();
     for row in table.rows() {
         let county = County {
@@ -115,7 +115,7 @@ fn counties(table: &Table) -> Result<BTreeMap<CountyId, County>, TableError> {
                 convention: row.delegates("county_convention_delegates", 1)?,
                 state: row.delegates("state_delegates", 0)?,
             },
-            district: district(row)?,
+            district: parse_district(row)?,
             name: row.parse("county", parse_name, FieldError::NotAName)?,
         };
         let id = county.id.clone();
@@ -126,18 +126,18 @@ fn counties(table: &Table) -> Result<BTreeMap<CountyId, County>, TableError> {
     Ok(counties)
 }
 
-fn unit(
+fn parse_unit(
     row: Row<'_>,
     rules: &Rules,
     counties: &BTreeMap<CountyId, County>,
 ) -> Result<Unit, TableError> {
     let kind = match row.text("kind") {
-        "precinct" => precinct(row, counties)?,
+        "precinct" => parse_precinct(row, counties)?,
         "satellite_in_state" => {
             let field = "congressional_district";
-            satellite(row, rules, field, &format!("CD{}", row.text(field)))?
+            parse_satellite(row, rules, field, &format!("CD{}", row.text(field)))?
         }
-        "satellite_out_of_state" => satellite(row, rules, "kind", "OOS")?,
+        "satellite_out_of_state" => parse_satellite(row, rules, "kind", "OOS")?,
         other => return Err(row.wrong("kind", FieldError::UnknownKind(other.to_owned()))),
     };
     Ok(Unit {
@@ -147,7 +147,7 @@ fn unit(
     })
 }
 
-fn precinct(row: Row<'_>, counties: &BTreeMap<CountyId, County>) -> Result<Kind, TableError> {
+fn parse_precinct(row: Row<'_>, counties: &BTreeMap<CountyId, County>) -> Result<Kind, TableError> {
     let county = row.parse("county_fips", CountyId::parse, FieldError::NotAnId)?;
     if !counties.contains_key(&county) {
         return Err(row.wrong("county_fips", FieldError::UnknownPlace(county.to_string())));
@@ -165,7 +165,12 @@ fn precinct(row: Row<'_>, counties: &BTreeMap<CountyId, County>) -> Result<Kind,
     })
 }
 
-fn satellite(row: Row<'_>, rules: &Rules, field: &str, pool: &str) -> Result<Kind, TableError> {
+fn parse_satellite(
+    row: Row<'_>,
+    rules: &Rules,
+    field: &str,
+    pool: &str,
+) -> Result<Kind, TableError> {
     let unknown = || row.wrong(field, FieldError::UnknownPlace(pool.to_owned()));
     let pool = PoolId::parse(pool).map_err(|_| unknown())?;
     rules.pool(&pool).ok_or_else(unknown)?;
@@ -188,7 +193,7 @@ fn unit_id(row: Row<'_>, kind: &Kind) -> Result<UnitId, TableError> {
 }
 
 /// A county's district. The field is empty in a contest without districts.
-fn district(row: Row<'_>) -> Result<Option<DistrictId>, TableError> {
+fn parse_district(row: Row<'_>) -> Result<Option<DistrictId>, TableError> {
     let field = "congressional_district";
     if row.text(field).is_empty() {
         return Ok(None);

@@ -13,7 +13,7 @@ use crate::published::Published;
 use crate::snapshot::Snapshot;
 
 /// The attendance of every pool that has a site in the snapshot.
-pub(crate) fn attendance(
+pub(crate) fn infer_attendance(
     rules: &Rules,
     roster: &Roster,
     snapshot: &Snapshot,
@@ -46,7 +46,7 @@ fn best_attendance(rules: &Rules, pool: &Pool, sites: &[&Published]) -> u64 {
             head_count.saturating_sub(distance),
             head_count.saturating_add(distance),
         ] {
-            let is_explained = |site: &&&Published| explains(rules, pool, attendance, site);
+            let is_explained = |site: &&&Published| fits_site(rules, pool, attendance, site);
             let count = sites.iter().filter(is_explained).count();
             if count > best.0 {
                 best = (count, attendance);
@@ -57,7 +57,7 @@ fn best_attendance(rules: &Rules, pool: &Pool, sites: &[&Published]) -> u64 {
 }
 
 /// Whether a pool of `attendance` people explains every figure of a site.
-fn explains(rules: &Rules, pool: &Pool, attendance: u64, site: &Published) -> bool {
+fn fits_site(rules: &Rules, pool: &Pool, attendance: u64, site: &Published) -> bool {
     let attendees = site.counted();
     let seats = rules.satellite_delegates(attendees).get();
     let numerator = [pool.worth.get(), attendees.get()];

@@ -107,7 +107,7 @@ fn with_equivalents(counts: &PublishedRow, other: &PublishedRow) -> PublishedRow
 }
 
 /// The changed figures. Equivalents that are published for the first time are not a change.
-fn changed(before: &PublishedCells, after: &PublishedCells) -> Option<Finding> {
+fn change_finding(before: &PublishedCells, after: &PublishedCells) -> Option<Finding> {
     match (before.equivalents, after.equivalents) {
         (Equivalents::Absent, Equivalents::Published) => {
             changed_after_publication(&with_equivalents(&before.cells, &after.cells), &after.cells)
@@ -125,7 +125,7 @@ impl Step {
             units.cloned().collect()
         };
         let changed = after.iter().filter_map(|(unit, cells)| {
-            let finding = changed(before.get(unit)?, cells)?;
+            let finding = change_finding(before.get(unit)?, cells)?;
             Some((unit.clone(), finding))
         });
         Self {

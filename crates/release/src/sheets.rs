@@ -30,7 +30,7 @@ impl Sheets {
     pub fn infer(rules: &Rules, roster: &Roster, snapshot: &Snapshot) -> Self {
         let mut sheets = Self {
             units: BTreeMap::new(),
-            pools: pools::attendance(rules, roster, snapshot),
+            pools: pools::infer_attendance(rules, roster, snapshot),
             findings: BTreeMap::new(),
         };
         for (id, published) in &snapshot.units {

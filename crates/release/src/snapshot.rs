@@ -9,7 +9,7 @@ use caucus::{
 use spreadsheet::{FieldError, Row, SkippedLines, Table, TableError};
 use text::is_digits;
 
-use crate::counted::files::name_of;
+use crate::night_count::files::stem_of;
 use crate::places::{Places, UnitLabel};
 use crate::published::{Published, parse_sde};
 
@@ -60,9 +60,9 @@ impl Snapshot {
         let mut units: BTreeMap<UnitId, (Published, Row<'_>)> = BTreeMap::new();
         for row in table.rows() {
             let (precinct_id, label) = find_unit(row, places)?;
-            let attendees = attendees(row)?;
-            let cell = cell(row, attendees, equivalents)?;
-            let group = group(row, rules)?;
+            let attendees = parse_attendees(row)?;
+            let cell = parse_figures(row, attendees, equivalents)?;
+            let group = find_group(row, rules)?;
             let (published, last_row) = units.entry(label.unit.clone()).or_insert_with(|| {
                 let published = Published {
                     precinct_id: precinct_id.clone(),
@@ -99,7 +99,7 @@ impl Snapshot {
         }
         let units = units.into_iter().map(|(id, (figures, _))| (id, figures));
         Ok(Self {
-            name: name_of(path),
+            name: stem_of(path),
             units: units.collect(),
             equivalents,
             skipped: table.skipped,
@@ -141,7 +141,7 @@ fn matches_listed(actual: &str, listed: &str) -> bool {
 }
 
 /// Finds a candidate's group, by the group's id in upper or lower case, or by its name in the rules.
-fn group(row: Row<'_>, rules: &Rules) -> Result<GroupId, TableError> {
+fn find_group(row: Row<'_>, rules: &Rules) -> Result<GroupId, TableError> {
     let text = row.text("candidate");
     let id = text.to_lowercase();
     let matches_name = |group: &&caucus::Group| group.id.as_str() == id || group.name == text;
@@ -151,14 +151,14 @@ fn group(row: Row<'_>, rules: &Rules) -> Result<GroupId, TableError> {
         .ok_or_else(|| row.wrong("candidate", FieldError::UnknownGroup(text.to_owned())))
 }
 
-fn attendees(row: Row<'_>) -> Result<Option<People>, TableError> {
+fn parse_attendees(row: Row<'_>) -> Result<Option<People>, TableError> {
     match row.optional("attendees") {
         None | Some("") => Ok(None),
         Some(_) => row.count("attendees").map(People::new),
     }
 }
 
-fn cell(
+fn parse_figures(
     row: Row<'_>,
     attendees: Option<People>,
     equivalents: Equivalents,

@@ -21,7 +21,7 @@ pub struct Fraction {
 }
 
 impl Fraction {
-    fn count(&mut self, is_match: bool) {
+    fn record(&mut self, is_match: bool) {
         self.total = self.total.saturating_add(1);
         self.matching = self.matching.saturating_add(u64::from(is_match));
     }
@@ -81,10 +81,10 @@ pub(super) fn reproduction(
         let codes = codes_by_unit.get(id).map_or(&[][..], Vec::as_slice);
         let is_reproduced = permitted(rules, unit, sheet, &alignments.reported)
             && !codes.contains(&FindingCode::SingleDelegateNotTop);
-        reproduction.all.count(is_reproduced);
+        reproduction.all.record(is_reproduced);
         let has_groups = delegates_to_elect(rules, unit, alignments.attendees).get() > 1;
         if has_groups && UNCLEAN_CODES.iter().all(|code| !codes.contains(code)) {
-            reproduction.clean.count(is_reproduced);
+            reproduction.clean.record(is_reproduced);
         }
     }
     reproduction
@@ -111,8 +111,8 @@ pub(super) fn exact_sdes(
             computed == Some(cell.sde.to_string())
         });
         match unit.kind {
-            Kind::Precinct { .. } => exact_sdes.precincts.count(is_exact),
-            Kind::Satellite { .. } => exact_sdes.satellites.count(is_exact),
+            Kind::Precinct { .. } => exact_sdes.precincts.record(is_exact),
+            Kind::Satellite { .. } => exact_sdes.satellites.record(is_exact),
         }
     }
     exact_sdes

@@ -133,8 +133,8 @@ impl Audit {
         Ok(Some(Self {
             name: snapshot.name.clone(),
             units: Fraction {
-                matching: count(snapshot.units.len()),
-                total: count(roster.unit_count()),
+                matching: to_u64(snapshot.units.len()),
+                total: to_u64(roster.unit_count()),
             },
             equivalents: snapshot.equivalents,
             reproduction: match snapshot.equivalents {
@@ -154,13 +154,13 @@ impl Audit {
     pub fn count(&self, code: FindingCode) -> u64 {
         let population = Population::of(code);
         let placed = self.findings.get(&code).into_iter().flatten();
-        count(placed.filter(|it| population.includes(&it.subject)).count())
+        to_u64(placed.filter(|it| population.includes(&it.subject)).count())
     }
 
     /// How many satellites trip a check that the published analysis counts only by precinct.
     pub fn uncounted_satellites(&self, code: FindingCode) -> u64 {
         let all = self.findings.get(&code).map_or(0, Vec::len);
-        count(all).saturating_sub(self.count(code))
+        to_u64(all).saturating_sub(self.count(code))
     }
 
     /// Units with any error, counted as the published analysis counts them.
@@ -225,6 +225,6 @@ fn group_by_unit(
     units
 }
 
-fn count(number: usize) -> u64 {
+fn to_u64(number: usize) -> u64 {
     u64::try_from(number).unwrap_or(u64::MAX)
 }

@@ -11,7 +11,7 @@ use crate::series::paths_in;
 pub(super) fn state_files(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, TableError> {
     let mut paths = BTreeSet::new();
     for path in paths_in(folder)? {
-        let name = name_of(&path);
+        let name = stem_of(&path);
         if name.starts_with(prefix) && is_table(&path) {
             paths.insert((day_of(&name), path));
         }
@@ -19,7 +19,7 @@ pub(super) fn state_files(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, T
     Ok(paths.into_iter().map(|(_, path)| path).collect())
 }
 
-pub(crate) fn name_of(file: &Path) -> String {
+pub(crate) fn stem_of(file: &Path) -> String {
     let name = file.file_stem().unwrap_or_default();
     name.to_string_lossy().into_owned()
 }
@@ -37,9 +37,9 @@ pub(super) fn turnout_of<'a>(votes: &str, turnouts: &'a [PathBuf]) -> Option<&'a
     let state =
         |name: &str| -> BTreeSet<String> { name.split('-').skip(1).map(str::to_owned).collect() };
     let votes_state = Some(state(votes)).filter(|_| votes.starts_with("votes-"))?;
-    let is_exact = |file: &&PathBuf| state(&name_of(file)) == votes_state;
+    let is_exact = |file: &&PathBuf| state(&stem_of(file)) == votes_state;
     let mut near_matches = turnouts.iter().filter(|file| {
-        let name = name_of(file);
+        let name = stem_of(file);
         let other = state(&name);
         day_of(&name) == day_of(votes)
             && (other.is_subset(&votes_state) || votes_state.is_subset(&other))

@@ -22,7 +22,7 @@ use caucus::{
     Worksheet,
 };
 
-use files::{name_of, state_files, turnout_of};
+use files::{state_files, stem_of, turnout_of};
 use spreadsheet::{FieldError, Table, TableError};
 use votes::{ListedPrecinct, Turnout, VOTE_COLUMNS, VotesFile, name_key};
 
@@ -85,7 +85,7 @@ impl NightCount {
         let mut states = state_files(folder, "votes-")?;
         // The same state may also be there in another format.
         let is_file = |state: &Path| state.file_name() == file.file_name();
-        states.retain(|state| is_file(state) || name_of(state) != name_of(file));
+        states.retain(|state| is_file(state) || stem_of(state) != stem_of(file));
         if states.iter().any(|state| is_file(state)) {
             Self::from_files(folder, &states, office)
         } else {
@@ -104,10 +104,10 @@ impl NightCount {
         let files = paths().zip(&tables);
         let vote_files = files.map(|(path, table)| VotesFile::read(path, table, office));
         let mut vote_files: Vec<VotesFile<'_>> = vote_files.collect::<Result<_, _>>()?;
-        vote_files.iter_mut().for_each(sums::remove);
-        let mut names = PlaceNames {
+        vote_files.iter_mut().for_each(sums::remove_sum_rows);
+        let mut names = NameRegistry {
             ids_repeat: vote_files.iter().any(VotesFile::repeats_ids),
-            ..PlaceNames::default()
+            ..NameRegistry::default()
         };
         let turnouts = state_files(folder, "turnout-")?;
         let (mut states, mut others) = (Vec::new(), Vec::new());
@@ -117,7 +117,7 @@ impl NightCount {
                 continue;
             }
             match turnout_of(&votes.name, &turnouts) {
-                Some(file) => turnout::add(file, &mut votes)?,
+                Some(file) => turnout::add_turnout(file, &mut votes)?,
                 None if turnouts.is_empty() => {}
                 None => votes.warnings.push(format!(
                     "no file of turnout belongs to `{}`, so no turnout was checked; name the two files `votes-STATE` and \
@@ -137,7 +137,7 @@ impl NightCount {
 
 /// Counties, precincts and candidates as the files name them.
 #[derive(Default)]
-struct PlaceNames {
+struct NameRegistry {
     counties: BTreeMap<CountyId, String>,
     precincts: BTreeMap<UnitId, (CountyId, String)>,
     groups: BTreeMap<GroupId, String>,
@@ -147,7 +147,7 @@ struct PlaceNames {
     short_ids: BTreeMap<String, String>,
 }
 
-impl PlaceNames {
+impl NameRegistry {
     /// Whether a file belongs to the same vote as those before it: it shares a candidate with them.
     fn is_same_vote(&self, votes: &VotesFile<'_>) -> bool {
         let known: BTreeSet<String> = self.groups.values().map(|name| name_key(name)).collect();
@@ -225,7 +225,7 @@ impl PlaceNames {
         let registered: BTreeMap<&UnitId, u64> = precincts()
             .filter_map(|(unit, precinct)| Some((unit, precinct.turnout.registered?)))
             .collect();
-        let rules = rules(&self.groups, has_attended, has_rejected)?;
+        let rules = build_rules(&self.groups, has_attended, has_rejected)?;
         let counties = self.counties.into_iter().map(|(id, name)| County {
             id,
             worth: CountyWorth::Votes,
@@ -241,7 +241,7 @@ impl PlaceNames {
             };
             Unit { id, kind, name }
         });
-        let roster = Roster::new(counties, units).map_err(build_error)?;
+        let roster = Roster::new(counties, units).map_err(election_error)?;
         let sheet = |(unit, count): (UnitId, PrecinctCount)| (unit, count.sheet(&rules));
         let sheets = |state: ParsedState| State {
             name: state.name,
@@ -278,7 +278,7 @@ impl PrecinctCount {
 
 /// The rules of a night with these candidates. If attendance was counted, there must not be more votes than people. If
 /// rejected ballots were also counted, votes and rejected ballots must add up to the attendance.
-fn rules(
+fn build_rules(
     groups: &BTreeMap<GroupId, String>,
     has_attended: bool,
     has_rejected: bool,
@@ -298,9 +298,9 @@ fn rules(
     let groups: String = groups.iter().map(line).collect();
     let header = "precinct-tally/rules/v1\ntitle A night that was counted before\n";
     let text = format!("{header}{room}column votes Votes\nresult votes\n{checks}{groups}");
-    Rules::parse(&text).map_err(|error| build_error(error.to_string()))
+    Rules::parse(&text).map_err(|error| election_error(error.to_string()))
 }
 
-fn build_error(what: String) -> TableError {
+fn election_error(what: String) -> TableError {
     TableError::NotMade { what }
 }

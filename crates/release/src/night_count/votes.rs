@@ -6,7 +6,7 @@ use std::path::Path;
 use spreadsheet::{FieldError, Row, Table, TableError};
 use text::words;
 
-use super::files::name_of;
+use super::files::stem_of;
 
 /// The required columns.
 pub(super) const VOTE_COLUMNS: [&str; 4] = ["county", "precinct", "candidate", "votes"];
@@ -68,7 +68,7 @@ impl<'a> VotesFile<'a> {
             }
         }
         Ok(Self {
-            name: name_of(path),
+            name: stem_of(path),
             precincts: precincts.into_values().collect(),
             warnings: table.warnings().collect(),
         })
@@ -116,7 +116,7 @@ fn rows_of_office<'a>(
 }
 
 /// A warning about these lines of a file; `None` if there are none.
-pub(super) fn warning(file: &str, mut lines: Vec<u64>, message: &str) -> Option<String> {
+pub(super) fn line_warning(file: &str, mut lines: Vec<u64>, message: &str) -> Option<String> {
     lines.sort_unstable();
     let listed: Vec<String> = lines.iter().take(MAX_LINES).map(u64::to_string).collect();
     let listed = listed.join(", ");

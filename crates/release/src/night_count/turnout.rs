@@ -6,13 +6,13 @@ use std::path::Path;
 
 use spreadsheet::{FieldError, Row, Table, TableError};
 
-use super::files::name_of;
+use super::files::stem_of;
 use super::sums::has_sum_label;
-use super::votes::{ListedPrecinct, Turnout, VotesFile, name_key, warning};
+use super::votes::{ListedPrecinct, Turnout, VotesFile, line_warning, name_key};
 
 /// Gives the precincts their turnout.
-pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableError> {
-    let (table, name) = (Table::read(file, &["county"])?, name_of(file));
+pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableError> {
+    let (table, name) = (Table::read(file, &["county"])?, stem_of(file));
     let index = Index::new(&votes.precincts);
     let (mut unmatched, mut sum_lines) = (Vec::new(), Vec::new());
     for row in table.rows() {
@@ -24,7 +24,7 @@ pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableErr
                     FieldError::Twice(precinct.row.text("precinct").to_owned()),
                 ));
             }
-            Some(precinct) => precinct.turnout = Some(turnout(row)?),
+            Some(precinct) => precinct.turnout = Some(parse_turnout(row)?),
             None if has_sum_label(row) => sum_lines.push(row.line()),
             None => unmatched.push(row.line()),
         }
@@ -42,13 +42,13 @@ pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableErr
     );
     let warnings = &mut votes.warnings;
     warnings.extend(table.warnings());
-    warnings.extend(warning(&name, sum_lines, "left out as totals"));
-    warnings.extend(warning(&name, unmatched, &no_match_text));
-    warnings.extend(warning(&votes.name, unchecked, &unchecked_text));
+    warnings.extend(line_warning(&name, sum_lines, "left out as totals"));
+    warnings.extend(line_warning(&name, unmatched, &no_match_text));
+    warnings.extend(line_warning(&votes.name, unchecked, &unchecked_text));
     Ok(())
 }
 
-fn turnout(row: Row<'_>) -> Result<Turnout, TableError> {
+fn parse_turnout(row: Row<'_>) -> Result<Turnout, TableError> {
     let number = |field: &str| match row.text(field) {
         "" => Ok(None),
         _ => row.count(field).map(Some),

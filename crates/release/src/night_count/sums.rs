@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use spreadsheet::{Row, is_sum_label};
 use text::words;
 
-use super::votes::{ListedPrecinct, VotesFile, warning};
+use super::votes::{ListedPrecinct, VotesFile, line_warning};
 
 /// Rows about the whole precinct that public files list among the candidates.
 const NON_CANDIDATES: [&str; 4] = [
@@ -20,7 +20,7 @@ const MIN_VOTES: u64 = 100;
 const MIN_PRECINCTS: usize = 4;
 
 /// Removes sums by their labels, then by their figures, and adds warnings that name the lines.
-pub(super) fn remove(file: &mut VotesFile<'_>) {
+pub(super) fn remove_sum_rows(file: &mut VotesFile<'_>) {
     let (mut sum_lines, mut doubtful_lines) = (Vec::new(), Vec::new());
     // A count by county may call each county's only row `Total`.
     let is_by_county = file.precincts.iter().all(|it| has_sum_label(it.row));
@@ -44,9 +44,9 @@ pub(super) fn remove(file: &mut VotesFile<'_>) {
     file.precincts.retain(|precinct| !precinct.votes.is_empty());
     doubtful_lines.dedup();
     let (name, warnings) = (&file.name, &mut file.warnings);
-    warnings.extend(warning(name, sum_lines, "left out as totals"));
+    warnings.extend(line_warning(name, sum_lines, "left out as totals"));
     let message = "counted as a precinct, but its votes equal those of the others together; delete its rows if they are totals";
-    warnings.extend(warning(name, doubtful_lines, message));
+    warnings.extend(line_warning(name, doubtful_lines, message));
 }
 
 /// Whether county, id or name call a row a sum.
