@@ -8,8 +8,8 @@ use ledger::{Fault, Tables, View};
 use proto::v1;
 use receipt::Election;
 
+use crate::drill_folder::Drill;
 use crate::records::{check_receipts, reported_by_others};
-use crate::saved::Drill;
 
 /// What the log is compared with. It is read in this order and before the log, so a running drill cannot overtake it.
 #[derive(Debug)]

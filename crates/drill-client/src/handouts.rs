@@ -7,8 +7,8 @@ use drill::score::Task;
 use drill::{Channel, Mistake, Player, UnitPlan};
 use pdf::statement::{Block, Column, Statement};
 
+use crate::drill_folder::{CHAIRS_LIST, Drill};
 use crate::error::{FolderError, unwritable};
-use crate::saved::{CHAIRS_LIST, Drill};
 use crate::units::TelephoneCodes;
 use crate::words::{self, format_clock, unit_label};
 
@@ -58,7 +58,7 @@ impl Handouts<'_> {
         const FOOTER: &str = "Do not show this to headquarters. All figures are for practice.";
         let drill = self.drill;
         let blocks = [self.timetable(), self.answers()].concat();
-        drill.print(LEADER, &document(FOOTER, blocks))?;
+        drill.write_pdf(LEADER, &document(FOOTER, blocks))?;
         let units = drill.saved.plan.units.iter();
         let calls = units.filter_map(|entry| Some((entry.player.as_ref()?, entry)));
         let mut calls: Vec<_> = calls.collect();
@@ -69,7 +69,7 @@ impl Handouts<'_> {
         let pages = calls
             .iter()
             .flat_map(|(player, entry)| self.callers_page(player, entry));
-        drill.print(CALLERS_PDF, &document(FOOTER, pages.collect()))?;
+        drill.write_pdf(CALLERS_PDF, &document(FOOTER, pages.collect()))?;
         let list = chairs_list(&calls).map_err(unwritable(&drill.folder.join(CHAIRS_LIST)))?;
         drill.write(CHAIRS_LIST, &list)
     }
@@ -114,7 +114,7 @@ impl Handouts<'_> {
         let mistake_rows = Mistake::ALL.into_iter().filter_map(|kind| {
             let units = plan.units.iter();
             let planted = units.filter(|entry| entry.mistake == Some(kind)).count();
-            let (task, remedy) = (words::task(Task::Planted(kind)), words::remedy(kind));
+            let (task, remedy) = (words::task_label(Task::Planted(kind)), words::remedy(kind));
             (planted > 0).then(|| [task.to_owned(), planted.to_string(), remedy.to_owned()])
         });
         vec![
@@ -139,7 +139,7 @@ impl Handouts<'_> {
 
     fn answers(&self) -> Vec<Block> {
         let rows = self.drill.saved.plan.units.iter().filter_map(|entry| {
-            let mistake = words::task(Task::Planted(entry.mistake?)).to_owned();
+            let mistake = words::task_label(Task::Planted(entry.mistake?)).to_owned();
             Some([
                 format_clock(Duration::from_millis(entry.at_ms)),
                 unit_label(self.roster, &entry.unit),

@@ -4,27 +4,27 @@
 //! Scripted chairs use the outbox, the retries and the verification of real ones, and no key of headquarters.
 
 mod chairs;
+mod drill_folder;
 mod error;
 mod evidence;
 mod handouts;
 mod notes;
 mod photograph;
-mod played;
+mod played_units;
 mod records;
-mod saved;
 mod score_page;
 pub mod tables;
 mod units;
 pub mod words;
 
 pub use chairs::{Answer, Chairs, Pace, PlayedStep};
+pub use drill_folder::{CHAIRS_LIST, Drill, JournalWriter, PLAN, PlanFormat, SavedPlan};
 pub use error::{Error, FolderError};
 pub use evidence::Evidence;
 pub use handouts::{CALLERS_PDF, Handouts, LEADER};
 pub use notes::{deliver, leaf_of};
 pub use photograph::{Album, can_photograph, photograph};
-pub use played::{PLAYED_FILE, mark_played};
+pub use played_units::{PLAYED_FILE, mark_played};
 pub use records::{check_receipts, read_records};
-pub use saved::{CHAIRS_LIST, Drill, JournalWriter, PLAN, PlanFormat, SavedPlan};
 pub use score_page::ScorePage;
 pub use units::{RunUnits, TelephoneCodes, playable_units};

@@ -11,9 +11,9 @@ use jiff::tz::TimeZone;
 use note::UnixSeconds;
 use pdf::statement::{Block, Column, Statement};
 
+use crate::drill_folder::Drill;
 use crate::error::FolderError;
 use crate::handouts::{document, text_table};
-use crate::saved::Drill;
 use crate::words::{self, first_few, format_clock, unit_label};
 
 const SCORE_FILE: &str = "score.pdf";
@@ -77,7 +77,7 @@ impl ScorePage<'_> {
         let page = drafts
             .find(|draft| draft.pages(self.drill.saved.paper) == 1)
             .unwrap_or_else(|| self.build_page(0));
-        self.drill.print(SCORE_FILE, &page)
+        self.drill.write_pdf(SCORE_FILE, &page)
     }
 
     fn build_page(&self, max_misses: usize) -> Statement {
@@ -119,7 +119,7 @@ impl ScorePage<'_> {
         };
         let scored = self.drill.saved.plan.units.len() - self.score.left_out;
         let precincts = counted(scored, "precinct");
-        format!("Drill of {precincts}: {}", verdict(overall))
+        format!("Drill of {precincts}: {}", verdict_text(overall))
     }
 
     fn scope_text(&self) -> String {
@@ -176,7 +176,7 @@ impl ScorePage<'_> {
         } else {
             " (totals not checked)"
         };
-        let heading = format!("The system: {}{caveat}", verdict(self.score.system));
+        let heading = format!("The system: {}{caveat}", verdict_text(self.score.system));
         (heading, sentences)
     }
 
@@ -241,7 +241,7 @@ impl ScorePage<'_> {
         if let count @ 1.. = self.score.right_but_under_review {
             sentences.push(format!("Right, but still under review: {count}."));
         }
-        let heading = format!("Headquarters: {}", verdict(self.score.headquarters));
+        let heading = format!("Headquarters: {}", verdict_text(self.score.headquarters));
         (heading, sentences)
     }
 
@@ -275,7 +275,7 @@ impl ScorePage<'_> {
     fn rows(&self) -> Vec<Vec<String>> {
         let rows = self.score.kinds.iter().map(|row| {
             let cells = [
-                Some(words::task(row.kind).to_owned()),
+                Some(words::task_label(row.kind).to_owned()),
                 Some(row.planted.to_string()),
                 row.flagged.map(|flagged| flagged.to_string()),
                 Some(row.repaired.to_string()),
@@ -310,14 +310,14 @@ impl ScorePage<'_> {
         [
             unit.map_or_else(|| miss.name.clone(), |unit| unit_label(roster, unit)),
             miss.kind
-                .map_or("The chair's report was right", words::task)
+                .map_or("The chair's report was right", words::task_label)
                 .to_owned(),
             format!("{state}{}.", example.unwrap_or_default()),
         ]
     }
 }
 
-const fn verdict(verdict: Verdict) -> &'static str {
+const fn verdict_text(verdict: Verdict) -> &'static str {
     match verdict {
         Verdict::Passed => "PASSED",
         Verdict::Failed => "NOT PASSED",

@@ -9,7 +9,7 @@ use drill::Journal;
 use ledger::{Fault, Tables, View};
 use receipt::VoucherCode;
 
-use crate::played;
+use crate::played_units;
 
 /// The unused telephone codes of each unit that can be played.
 pub type TelephoneCodes = BTreeMap<UnitId, Vec<VoucherCode>>;
@@ -22,7 +22,7 @@ pub fn playable_units(
     keys_of: impl Fn(&UnitId) -> Option<UnitKeys>,
 ) -> Result<(TelephoneCodes, Vec<String>), Fault> {
     let (mut playable, mut without_cards) = (TelephoneCodes::new(), Vec::new());
-    let played = played::read(chairs);
+    let played = played_units::read(chairs);
     for Unit { id, .. } in view.units()? {
         if id.is_canary() || played.contains(&id) || view.head(&id)?.is_some() {
             continue;
@@ -62,8 +62,11 @@ impl RunUnits {
         journal: &Journal,
         planned: Vec<(UnitId, UnitKeys)>,
     ) -> Result<Self, Fault> {
-        let (mut units, played, skipped) =
-            (Self::default(), played::read(chairs), journal.left_out());
+        let (mut units, played, skipped) = (
+            Self::default(),
+            played_units::read(chairs),
+            journal.left_out(),
+        );
         for (id, keys) in planned {
             let is_played = if journal.0.is_empty() {
                 view.head(&id)?.is_none() && are_in_force(view, &keys)? && !played.contains(&id)

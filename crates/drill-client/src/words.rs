@@ -23,7 +23,7 @@ pub(crate) fn unit_label(roster: &Roster, unit: &Unit) -> String {
 }
 
 /// A kind of work, as the tables name it.
-pub(crate) const fn task(task: Task) -> &'static str {
+pub(crate) const fn task_label(task: Task) -> &'static str {
     match task {
         Task::Planted(Mistake::Contradiction) => "Report breaks the rules",
         Task::Planted(Mistake::Swapped) => "Two candidates swapped",

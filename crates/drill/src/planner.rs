@@ -103,7 +103,7 @@ impl Planner<'_> {
         }
         let mut channels = std::iter::repeat_n(Channel::Call, calls)
             .chain(std::iter::repeat_n(Channel::Photograph, photographs));
-        while let Some((_, sheet)) = draft.free.pop() {
+        while let Some((_, sheet)) = draft.unassigned.pop() {
             let channel = channels.next().unwrap_or_else(|| Channel::Page {
                 typed: sheet.1.clone(),
                 second_entry: draft.random.chance(500),
@@ -162,7 +162,7 @@ struct DraftPlan<'a> {
     races: Vec<Race<'a>>,
     random: Random,
     /// In random order, each with its index in `sheets`.
-    free: Vec<(usize, &'a (Unit, Worksheet))>,
+    unassigned: Vec<(usize, &'a (Unit, Worksheet))>,
     /// Kinds that fit none of the free units.
     unfit_kinds: Vec<Mistake>,
     units: Vec<UnitPlan>,
@@ -171,15 +171,15 @@ struct DraftPlan<'a> {
 impl<'a> DraftPlan<'a> {
     fn new(planner: &'a Planner<'a>, sheets: &'a [(Unit, Worksheet)]) -> Self {
         let mut random = Random::fork(planner.seed, "parts");
-        let mut free: Vec<_> = sheets.iter().enumerate().collect();
-        random.shuffle(&mut free);
+        let mut unassigned: Vec<_> = sheets.iter().enumerate().collect();
+        random.shuffle(&mut unassigned);
         let races = Race::all(planner.rules, sheets);
         Self {
             planner,
             sheets,
             races,
             random,
-            free,
+            unassigned,
             unfit_kinds: Vec::new(),
             units: Vec::new(),
         }
@@ -192,10 +192,10 @@ impl<'a> DraftPlan<'a> {
             if self.unfit_kinds.contains(&mistake) {
                 continue;
             }
-            let mut slots = (0..self.free.len()).rev();
+            let mut slots = (0..self.unassigned.len()).rev();
             let fitting = slots.find_map(|slot| Some((slot, self.channel(mistake, slot)?)));
             if let Some((slot, channel)) = fitting {
-                let (_, sheet) = self.free.remove(slot);
+                let (_, sheet) = self.unassigned.remove(slot);
                 return self.add(sheet, channel, Some(mistake));
             }
             self.unfit_kinds.push(mistake);
@@ -204,7 +204,7 @@ impl<'a> DraftPlan<'a> {
 
     /// What a free unit sends with this mistake; `None` if its sheet does not allow it.
     fn channel(&mut self, mistake: Mistake, slot: usize) -> Option<Channel> {
-        let (index, (unit, paper)) = *self.free.get(slot)?;
+        let (index, (unit, paper)) = *self.unassigned.get(slot)?;
         let can_photograph = self.planner.can_photograph;
         let figures = match mistake {
             Mistake::Silent => return Some(Channel::Nothing),

@@ -7,15 +7,15 @@
 //! tnef        Outlook's winmail.dat
 //! pictures    chooses which pictures of a message are shown
 //! mail        takes a message apart
-//! line        cuts text from strangers to one line
+//! one_line    cuts text from strangers to one line
 //! subprocess  takes messages apart in a separate process, which may crash
 //! imap        reads the messages over IMAP
 //! ```
 
 mod convert;
 pub mod imap;
-mod line;
 pub mod mail;
+mod one_line;
 pub mod photo;
 mod pictures;
 pub mod subprocess;

@@ -10,7 +10,7 @@ use mail_parser::{Message, MessageParser, MessagePart, MimeHeaders as _, PartTyp
 use merkle::sha256;
 use note::b64;
 
-use super::line::one_line;
+use super::one_line::one_line;
 use super::pictures::Pictures;
 
 /// The most remarks on one item.

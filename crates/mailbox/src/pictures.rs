@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use headquarters::MailedImage;
 
 use super::convert::ExternalFormat;
-use super::line::one_line;
+use super::one_line::one_line;
 use super::photo::{
     MEDIA_TYPE, SMALLEST_SIDE, Unfit, dimensions, other_file_kind, upright_with_min_side,
 };
@@ -85,14 +85,14 @@ impl Pictures {
         let Some(format) = ExternalFormat::detect(bytes) else {
             return match dimensions(bytes) {
                 Some(size) => self.add_picture(name, bytes.to_vec(), size),
-                None => self.note_unshowable(name, &other_file_kind(bytes)),
+                None => self.remark_unshowable(name, &other_file_kind(bytes)),
             };
         };
         let time_left = CONVERT_TIMEOUT.saturating_sub(self.started.elapsed());
         // One more than is shown, so that people learn that there are more.
         let max_pictures = MAX_IMAGES.saturating_add(1);
         match format.to_jpegs(bytes, max_pictures, time_left) {
-            Err(reason) => self.note_unshowable(name, &reason),
+            Err(reason) => self.remark_unshowable(name, &reason),
             Ok(pictures) => {
                 for picture in pictures {
                     let size = dimensions(&picture).unwrap_or_default();
@@ -114,7 +114,7 @@ impl Pictures {
         }
     }
 
-    fn note_unshowable(&mut self, name: &str, reason: &impl std::fmt::Display) {
+    fn remark_unshowable(&mut self, name: &str, reason: &impl std::fmt::Display) {
         self.remarks.push(format!(
             "“{name}” {reason}; open it in the mailbox, or ask the sender for a photograph"
         ));
@@ -131,14 +131,14 @@ impl Pictures {
         } else {
             (large, small)
         };
-        self.note_left_out(&left_out, "they are small");
+        self.remark_left_out(&left_out, "they are small");
         // The largest are shown; of equal ones, the first.
         let mut largest: Vec<_> = eligible.into_iter().enumerate().collect();
         largest.sort_by_key(|(_, picture)| Reverse(picture.pixels()));
         let left_out = largest.split_off(MAX_IMAGES.min(largest.len()));
         let in_order = |part| BTreeMap::from_iter(part).into_values().collect::<Vec<_>>();
         let why = format!("there are more than {MAX_IMAGES} photographs");
-        self.note_left_out(&in_order(left_out), &why);
+        self.remark_left_out(&in_order(left_out), &why);
         let (mut images, mut pixels) = (Vec::new(), 0_u64);
         for picture in in_order(largest) {
             pixels = pixels.saturating_add(picture.pixels());
@@ -149,13 +149,13 @@ impl Pictures {
             };
             match jpeg {
                 Ok(image) => images.push((MailedImage::of(MEDIA_TYPE, &image), image)),
-                Err(reason) => self.note_unshowable(&picture.name, &reason),
+                Err(reason) => self.remark_unshowable(&picture.name, &reason),
             }
         }
         (images, self.remarks)
     }
 
-    fn note_left_out(&mut self, pictures: &[Picture], why: &str) {
+    fn remark_left_out(&mut self, pictures: &[Picture], why: &str) {
         if !pictures.is_empty() {
             let names = pictures.iter().take(MAX_IMAGES);
             let names: Vec<String> = names.map(|picture| format!("“{}”", picture.name)).collect();

@@ -115,11 +115,11 @@ impl Contest {
             }
             Self::Count => {
                 let votes = cast_votes(random, rules, &strengths, attendees);
-                let mut cells = vec![(Cell::total(column("ballots")), attendees.get())];
+                let mut cells = vec![(Cell::total(column_id("ballots")), attendees.get())];
                 for (group, number) in votes {
                     let early = number * random.below(60) / 100;
-                    cells.push((Cell::of(column("early"), &group), early));
-                    cells.push((Cell::of(column("hall"), &group), number - early));
+                    cells.push((Cell::of(column_id("early"), &group), early));
+                    cells.push((Cell::of(column_id("hall"), &group), number - early));
                 }
                 Worksheet::new(cells, Vec::new())
             }
@@ -149,6 +149,6 @@ fn split_largest_county(counties: &mut Vec<County>, units: &mut [Unit]) {
     counties.push(second_half);
 }
 
-fn column(id: &str) -> ColumnId {
+fn column_id(id: &str) -> ColumnId {
     ColumnId::parse(id).expect("a column of these rules")
 }

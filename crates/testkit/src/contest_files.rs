@@ -28,9 +28,9 @@ pub(crate) fn has_contests(folder: &Path) -> bool {
 /// Reads a folder with contests. The count has one state.
 pub(crate) fn read(folder: &Path) -> Result<NightCount, ReleaseError> {
     let read_table = |name, columns: &[&str]| Table::read(&table_in(folder, name), columns);
-    let contests = contests(&read_table("contests", &["contest", "name", "candidate"])?)?;
+    let contests = parse_contests(&read_table("contests", &["contest", "name", "candidate"])?)?;
     let precincts = read_table("precincts", &["county", "precinct_id", "precinct"])?;
-    let (roster, sheets) = roster(&precincts, &contests)?;
+    let (roster, sheets) = parse_roster(&precincts, &contests)?;
     let turnout = table_in(folder, "turnout").exists();
     let turnout = turnout
         .then(|| {
@@ -40,7 +40,7 @@ pub(crate) fn read(folder: &Path) -> Result<NightCount, ReleaseError> {
             )
         })
         .transpose()?;
-    let rules = rules(&contests, &sheets, turnout.is_some())?;
+    let rules = build_rules(&contests, &sheets, turnout.is_some())?;
     let mut figures = Figures {
         rules: &rules,
         roster: &roster,
@@ -74,18 +74,18 @@ struct ListedContest {
     groups: BTreeMap<String, String>,
 }
 
-fn contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
+fn parse_contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
     let mut contests: Vec<ListedContest> = Vec::new();
     for row in table.rows() {
         let id = row.parse("contest", ContestId::parse, FieldError::NotAContest)?;
         if contests.iter().all(|contest| contest.id != id) {
             let (name, groups) = (row.name("name")?, BTreeMap::new());
-            let method = method(row)?;
+            let method = parse_method(row)?;
             contests.push(ListedContest {
                 id,
                 name,
                 method,
-                delegation: delegation(row)?,
+                delegation: parse_delegation(row)?,
                 groups,
             });
         }
@@ -102,7 +102,7 @@ fn contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
     Ok(contests)
 }
 
-fn method(row: Row<'_>) -> Result<Method, ReleaseError> {
+fn parse_method(row: Row<'_>) -> Result<Method, ReleaseError> {
     let line_error =
         |what: &str| build_error(format!("line {} of the contests: {what}", row.line()));
     let seats = match row.text("seats") {
@@ -119,7 +119,7 @@ fn method(row: Row<'_>) -> Result<Method, ReleaseError> {
     Method::new(seats, seats, needs).map_err(line_error)
 }
 
-fn delegation(row: Row<'_>) -> Result<Option<Delegation>, ReleaseError> {
+fn parse_delegation(row: Row<'_>) -> Result<Option<Delegation>, ReleaseError> {
     let text = Some(row.text("delegates")).filter(|it| !it.is_empty());
     let plain = text.and_then(text::without_exponent);
     let parsed = plain
@@ -150,7 +150,10 @@ fn new_id(name: &str, max_length: usize, is_taken: impl Fn(&str) -> bool) -> Str
 /// Each kind of sheet, by the places of its contests on the paper.
 type Sheets = BTreeMap<BTreeSet<usize>, SheetId>;
 
-fn roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets), ReleaseError> {
+fn parse_roster(
+    table: &Table,
+    contests: &[ListedContest],
+) -> Result<(Roster, Sheets), ReleaseError> {
     let indexes = table.rows().map(|row| contests_of(row, contests));
     let indexes: Vec<BTreeSet<usize>> = indexes.collect::<Result<_, _>>()?;
     let mut sheets = Sheets::new();
@@ -207,7 +210,7 @@ fn contests_of(row: Row<'_>, contests: &[ListedContest]) -> Result<BTreeSet<usiz
     contest_ids.split_whitespace().map(index).collect()
 }
 
-fn rules(
+fn build_rules(
     contests: &[ListedContest],
     sheets: &Sheets,
     has_turnout: bool,
@@ -254,7 +257,7 @@ struct Figures<'a> {
 
 impl<'a> Figures<'a> {
     fn add_votes(&mut self, row: Row<'_>) -> Result<(), ReleaseError> {
-        let (unit, part) = self.subject(row)?;
+        let (unit, part) = self.unit_and_contest(row)?;
         let candidate = row.name("candidate")?;
         let group = part.groups().iter().find(|group| group.name == candidate);
         let group = row.parse("candidate", |_| group, FieldError::UnknownGroup)?;
@@ -265,7 +268,7 @@ impl<'a> Figures<'a> {
     }
 
     fn add_turnout(&mut self, row: Row<'_>) -> Result<(), ReleaseError> {
-        let subject = self.subject(row)?;
+        let subject = self.unit_and_contest(row)?;
         if self.store_figure(row, subject, "rejected", None)?.is_some() {
             let contest = row.text("contest").to_owned();
             return Err(row.wrong("contest", FieldError::GroupTwice(contest)));
@@ -281,7 +284,7 @@ impl<'a> Figures<'a> {
     }
 
     /// A row's precinct and contest.
-    fn subject(&self, row: Row<'_>) -> Result<(&'a UnitId, &'a Rules), ReleaseError> {
+    fn unit_and_contest(&self, row: Row<'_>) -> Result<(&'a UnitId, &'a Rules), ReleaseError> {
         let unit = |id| self.roster.unit(&UnitId::parse(id).ok()?);
         let unit = row.parse("precinct_id", unit, FieldError::UnknownUnit)?;
         let sheet = self.rules.of_unit(unit);

@@ -187,12 +187,12 @@ fn played_units<'a>(
         first_steps.entry(unit).or_insert((time, step.leaf));
     }
     let units = plan.units.iter().filter_map(|it| {
-        let (started_at, report) = *first_steps.get(it.unit.id.as_str())?;
+        let (started_at, first_report_leaf) = *first_steps.get(it.unit.id.as_str())?;
         Some(PlayedUnit {
             plan: it,
             record: records.units.get(&it.unit.id)?,
             started_at,
-            report,
+            first_report_leaf,
         })
     });
     units.collect()

@@ -56,7 +56,7 @@ pub(super) struct PlayedUnit<'a> {
     /// When its first step was done, in Unix seconds.
     pub(super) started_at: u64,
     /// The leaf of its chair's first report.
-    pub(super) report: Option<u64>,
+    pub(super) first_report_leaf: Option<u64>,
 }
 
 impl PlayedUnit<'_> {
@@ -81,7 +81,9 @@ impl PlayedUnit<'_> {
     pub(super) fn escaped_review(&self) -> bool {
         let mut versions = self.record.versions.iter();
         self.plan.mistake == Some(Mistake::Contradiction)
-            && versions.any(|version| Some(version.leaf) == self.report && !is_in_review(version))
+            && versions.any(|version| {
+                Some(version.leaf) == self.first_report_leaf && !is_in_review(version)
+            })
     }
 
     /// The seconds until the figures became true for good; `None` if they are not true now.

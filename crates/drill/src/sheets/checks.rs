@@ -5,7 +5,7 @@ use caucus::{Cell, Check, GroupId, Relation, Rules, Sum, Worksheet};
 use crate::random::Random;
 
 /// Changes only cells in `free`. The result may still fail a check.
-pub(super) fn satisfy(
+pub(super) fn satisfy_checks(
     random: &mut Random,
     rules: &Rules,
     mut sheet: Worksheet,
@@ -14,7 +14,7 @@ pub(super) fn satisfy(
     let checks = rules.form().checks();
     // Fixing one check can break another that shares a column.
     for check in checks.iter().flat_map(|_| checks) {
-        for row in rows(rules, check) {
+        for row in checked_rows(rules, check) {
             let changed = adjust(random, check, row, &sheet, free);
             sheet = sheet.with(changed);
         }
@@ -23,7 +23,7 @@ pub(super) fn satisfy(
 }
 
 /// A check applies to the whole sheet if it names a number of the room, and otherwise to each group.
-fn rows<'r>(rules: &'r Rules, check: &Check) -> Vec<Option<&'r GroupId>> {
+fn checked_rows<'r>(rules: &'r Rules, check: &Check) -> Vec<Option<&'r GroupId>> {
     let mut columns = check.left.columns().chain(check.right.columns());
     if columns.any(|column| rules.has(&Cell::total(column))) {
         vec![None]

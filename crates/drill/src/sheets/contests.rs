@@ -21,7 +21,7 @@ pub(super) fn shared_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> 
 
 /// A sheet of `part` with the room and the column totals of `model`, the sheet of another contest. Each of its rows is a
 /// sum of the model's rows, so it passes the same checks.
-pub(super) fn fold_sheet(part: &Rules, model: &Worksheet) -> Worksheet {
+pub(super) fn derive_sheet(part: &Rules, model: &Worksheet) -> Worksheet {
     let room = part.cells().map(|cell| {
         let number = model.get(&cell).filter(|_| cell.group.is_none());
         (cell, number.copied().unwrap_or_default())

@@ -2,7 +2,7 @@
 
 use caucus::{Cell, Rules, Unit, Worksheet};
 
-use super::rooms::Strengths;
+use super::room_simulation::Strengths;
 use crate::random::Random;
 
 /// The sheet of one contest, with its further marks and only those voters who have the contest.

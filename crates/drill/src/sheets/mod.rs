@@ -1,16 +1,16 @@
 //! Generates sheets for any rules, and puts contradictions into them.
 
+mod award_sheet;
 mod checks;
 mod contests;
 mod marks;
 mod race;
-mod rooms;
+mod room_simulation;
 mod slips;
 mod true_sheets;
-mod written;
 
+pub use award_sheet::to_worksheet;
 pub(crate) use race::Race;
-pub use rooms::{Strengths, cast_votes, simulate_caucus};
+pub use room_simulation::{Strengths, cast_votes, simulate_caucus};
 pub use slips::{Slip, first_error, slip};
 pub use true_sheets::{Unsatisfiable, complete, generate};
-pub use written::to_worksheet;

@@ -14,7 +14,7 @@ pub enum Slip {
     /// A locked group has fewer people than it had.
     GroupShrank,
     /// A delegate goes to a group that is not viable.
-    NotViablePaid,
+    NonviableAwarded,
     /// One delegate too many.
     OneTooMany,
     /// One delegate too few.
@@ -35,7 +35,7 @@ pub enum Slip {
 const FREQUENCIES: [(Slip, u64); 9] = [
     (Slip::PeopleJoined, 83),
     (Slip::GroupShrank, 30),
-    (Slip::NotViablePaid, 31),
+    (Slip::NonviableAwarded, 31),
     (Slip::OneTooMany, 23),
     (Slip::OneTooFew, 22),
     (Slip::WrongSplit, 43),
@@ -131,23 +131,25 @@ impl Columns {
     fn apply(&mut self, slip: Slip, random: &mut Random) {
         let (last, awarded) = (&mut self.last, &mut self.awarded);
         match slip {
-            Slip::PeopleJoined => edit(pick(last, random, 1..), |it| it + random.between(1, 9)),
-            Slip::GroupShrank => edit(pick(last, random, 2..), |it| {
+            Slip::PeopleJoined => {
+                edit_cell(pick_cell(last, random, 1..), |it| it + random.between(1, 9))
+            }
+            Slip::GroupShrank => edit_cell(pick_cell(last, random, 2..), |it| {
                 it - random.between(1, it.min(6))
             }),
-            Slip::NotViablePaid => {
-                edit(pick(awarded, random, 1..), |count| count - 1);
-                edit(pick(awarded, random, 0..=0), |count| count + 1);
+            Slip::NonviableAwarded => {
+                edit_cell(pick_cell(awarded, random, 1..), |count| count - 1);
+                edit_cell(pick_cell(awarded, random, 0..=0), |count| count + 1);
             }
-            Slip::OneTooMany => edit(pick(awarded, random, 1..), |count| count + 1),
-            Slip::OneTooFew => edit(pick(awarded, random, 1..), |count| count - 1),
+            Slip::OneTooMany => edit_cell(pick_cell(awarded, random, 1..), |count| count + 1),
+            Slip::OneTooFew => edit_cell(pick_cell(awarded, random, 1..), |count| count - 1),
             Slip::WrongSplit => {
-                edit(pick(awarded, random, 2..), |count| count - 1);
-                edit(pick(awarded, random, 1..), |count| count + 1);
+                edit_cell(pick_cell(awarded, random, 2..), |count| count - 1);
+                edit_cell(pick_cell(awarded, random, 1..), |count| count + 1);
             }
             Slip::WrongRow => {
-                let moved = pick(last, random, 1..).map_or(0, std::mem::take);
-                edit(pick(last, random, 0..=0), |count| count + moved);
+                let moved = pick_cell(last, random, 1..).map_or(0, std::mem::take);
+                edit_cell(pick_cell(last, random, 0..=0), |count| count + moved);
             }
             Slip::FirstColumnMissing => self.first.fill(0),
             Slip::DelegatesMissing => self.awarded.fill(0),
@@ -157,7 +159,7 @@ impl Columns {
 }
 
 /// A random cell of a column, among those whose number is in `range`.
-fn pick<'a>(
+fn pick_cell<'a>(
     column: &'a mut [u64],
     random: &mut Random,
     range: impl RangeBounds<u64>,
@@ -169,7 +171,7 @@ fn pick<'a>(
     column.get_mut(*row)
 }
 
-fn edit(cell: Option<&mut u64>, change: impl FnOnce(u64) -> u64) {
+fn edit_cell(cell: Option<&mut u64>, change: impl FnOnce(u64) -> u64) {
     if let Some(cell) = cell {
         *cell = change(*cell);
     }

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{Cell, ContestId, Kind, People, Prints, Rules, Unit, Worksheet, findings};
 
-use super::checks::satisfy;
-use super::contests::{fold_sheet, shared_cells, whole_cells};
+use super::award_sheet::to_worksheet;
+use super::checks::satisfy_checks;
+use super::contests::{derive_sheet, shared_cells, whole_cells};
 use super::marks::apply_marks;
 use super::race::Race;
-use super::rooms::{Strengths, cast_votes, simulate_caucus};
+use super::room_simulation::{Strengths, cast_votes, simulate_caucus};
 use super::slips::first_error;
-use super::written::to_worksheet;
 use crate::random::Random;
 
 /// How many sheets are drawn for a unit before the generator gives up.
@@ -34,7 +34,7 @@ pub fn generate(
     units: Vec<Unit>,
 ) -> Result<Vec<(Unit, Worksheet)>, Unsatisfiable> {
     let mut random = Random::fork(seed, "sheets");
-    let part_strengths = |part| (contest_of(part), strengths(&mut random, part));
+    let part_strengths = |part| (contest_of(part), draw_strengths(&mut random, part));
     let strengths = rules.parts().map(part_strengths).collect();
     let mut generator = Generator {
         random,
@@ -92,11 +92,11 @@ fn complete_part(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
         let cell = cells.filter(|cell| free.contains(cell)).last();
         sheet = sheet.with(cell.map(|cell| (cell, missing)));
     }
-    satisfy(&mut Random::new(0), rules, sheet, &free)
+    satisfy_checks(&mut Random::new(0), rules, sheet, &free)
 }
 
 /// Candidates get a random rank, and each is weaker than the one before.
-fn strengths(random: &mut Random, rules: &Rules) -> Strengths {
+fn draw_strengths(random: &mut Random, rules: &Rules) -> Strengths {
     let mut groups: Vec<_> = rules.groups().iter().map(|it| it.id.clone()).collect();
     random.shuffle(&mut groups);
     let mut strength = 1_000;
@@ -160,7 +160,7 @@ impl Generator<'_> {
                 let sheet = self.draw_part(unit, part, people, &room);
                 findings(unit, part, &sheet).is_empty().then_some(sheet)
             });
-            let sheet = drawn.unwrap_or_else(|| fold_sheet(part, &model));
+            let sheet = drawn.unwrap_or_else(|| derive_sheet(part, &model));
             cells.extend(self.contest_cells(unit, part, sheet));
         }
         Worksheet::new(cells, model.ties)
@@ -198,7 +198,7 @@ impl Generator<'_> {
             .iter()
             .map(|cell| (cell.clone(), self.random.below(people.get() / 30)));
         let sheet = votes.with(fillers);
-        satisfy(&mut self.random, rules, sheet, &free)
+        satisfy_checks(&mut self.random, rules, sheet, &free)
     }
 
     fn turnout(&mut self, unit: &Unit) -> People {

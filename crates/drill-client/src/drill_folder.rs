@@ -82,7 +82,7 @@ impl Drill {
     }
 
     /// Writes a document as a PDF on the plan's paper.
-    pub(crate) fn print(
+    pub(crate) fn write_pdf(
         &self,
         name: &'static str,
         document: &Statement,

@@ -7,7 +7,7 @@ use caucus::{
     Threshold, Tie, TieToBreak, Unit, Variant, Viability, award, delegates_to_elect, threshold,
 };
 
-use super::written::to_worksheet;
+use super::award_sheet::to_worksheet;
 use crate::random::Random;
 
 /// How popular each group is, relative to the others.
