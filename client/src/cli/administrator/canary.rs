@@ -114,10 +114,8 @@ impl Canary {
         if self.metrics.or(self.watch_flags.listen).is_none() {
             return Ok(());
         }
-        let observer = self
-            .watch_flags
-            .observer(output, &self.remote.network)
-            .await?;
+        let network = &self.remote.network;
+        let observer = self.watch_flags.observer(output, network).await?;
         if let Some(address) = self.metrics {
             let latest = observer.latest();
             let page = latest.routes();
@@ -215,10 +213,9 @@ impl Reporter<'_> {
             .advise("give the key of a unit that exists only for the canary"));
         }
         let header = chair::header(election, &mut SystemRandom, self.clock.unix());
+        let seq = current.as_ref().map_or(1, |it| it.seq.saturating_add(1));
         let report = chair::Report {
-            seq: current
-                .as_ref()
-                .map_or(1, |report| report.seq.saturating_add(1)),
+            seq,
             supersedes: current.map(|report| report.hash),
             ..chair::Report::first(self.unit.id.clone(), empty_sheet(rules))
         };
@@ -287,17 +284,11 @@ fn encode_metrics(stats: &RunStats) -> String {
          tally_canary_reports_total{{result=\"receipted\"}} {succeeded}\n\
          tally_canary_reports_total{{result=\"failed\"}} {failed}\n"
     );
-    let failures = gauge(
-        "tally_canary_failed_since_success",
-        "Reports without a receipt since the last that got one.",
-        failure_streak,
-    );
+    let help = "Reports without a receipt since the last that got one.";
+    let failures = gauge("tally_canary_failed_since_success", help, failure_streak);
     let last_success = last_success.map(|(time, elapsed)| {
-        let time = gauge(
-            "tally_canary_last_success_timestamp_seconds",
-            "When the last receipt came.",
-            time,
-        );
+        let help = "When the last receipt came.";
+        let time = gauge("tally_canary_last_success_timestamp_seconds", help, time);
         let elapsed = gauge(
             "tally_canary_roundtrip_seconds",
             "How long the last receipt took.",

@@ -114,11 +114,8 @@ impl ShowCertificate {
             certificate::describe(&files::read_text(file)?)
                 .or_fail(Exit::Usage, format!("cannot show `{}`", file.display()))
         };
-        let certificates = self
-            .files
-            .iter()
-            .map(describe)
-            .collect::<Outcome<Vec<_>>>()?;
+        let certificates = self.files.iter().map(describe);
+        let certificates = certificates.collect::<Outcome<Vec<_>>>()?;
         let json = json!({ "certificates": certificates });
         output.result("tally.certificates/v1", &json, || {
             let texts: Vec<String> = certificates.iter().map(describe_certificate).collect();

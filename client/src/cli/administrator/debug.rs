@@ -65,12 +65,10 @@ impl DebugBundle {
         let is_embargoed = view
             .statuses()
             .all(|it| it.embargo.is_some() || it.tree_size == 0);
+        let status = StatusReport::new(view).json();
         let mut texts = vec![
             ("doctor.json".to_owned(), format!("{:#}\n", checkup.json())),
-            (
-                "status.json".to_owned(),
-                format!("{:#}\n", StatusReport::new(view).json()),
-            ),
+            ("status.json".to_owned(), format!("{status:#}\n")),
         ];
         for address in &self.operations {
             for page in OPERATIONS_PAGES {
@@ -129,10 +127,8 @@ fn has_log_entries(text: &str) -> bool {
         "recount",
         "totals",
     ];
-    text.contains("c2sp.org/tlog-proof")
-        || kinds
-            .iter()
-            .any(|kind| text.contains(&format!("precinct-tally/{kind}/")))
+    let has_note = |kind: &&str| text.contains(&format!("precinct-tally/{kind}/"));
+    text.contains("c2sp.org/tlog-proof") || kinds.iter().any(has_note)
 }
 
 /// A page of a node's operations address, or the error, which can help too.

@@ -149,13 +149,8 @@ impl LogMemory {
         let majority_proves = async |tree: &Checkpoint| {
             let answers = logs.iter().map(|log| log.proves(tree));
             let answers = join_all(answers).await;
-            let is_common = |it: &bool| {
-                answers
-                    .iter()
-                    .filter(|answer| **answer == Some(*it))
-                    .count()
-                    >= majority
-            };
+            let count = |verdict| answers.iter().filter(|it| **it == Some(verdict)).count();
+            let is_common = |it: &bool| count(*it) >= majority;
             [true, false].into_iter().find(is_common)
         };
         let current = newest.checkpoint();

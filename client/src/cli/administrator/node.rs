@@ -86,15 +86,13 @@ impl NodeCommand {
 
 impl Keygen {
     fn run(self, output: Output) -> Outcome {
+        let id_number = self
+            .id
+            .as_str()
+            .trim_start_matches(|c: char| !c.is_ascii_digit());
         let ordinal = self
             .ordinal
-            .or_else(|| {
-                self.id
-                    .as_str()
-                    .trim_start_matches(|c: char| !c.is_ascii_digit())
-                    .parse()
-                    .ok()
-            })
+            .or_else(|| id_number.parse().ok())
             .filter(|ordinal| (1..=receipt::MAX_ORDINAL).contains(ordinal))
             .ok_or_else(|| {
                 Failure::new(Exit::Usage, "the node's ordinal was not given")
@@ -118,10 +116,8 @@ impl Keygen {
         let files = [("log.key", &log), ("cosigner.key", &cosigner)]
             .map(|(file, key)| (self.out.join(file), key));
         for (file, _) in &files {
-            files::expect_absent(
-                file,
-                "keys are never overwritten; if a key was lost, add a new node",
-            )?;
+            let advice = "keys are never overwritten; if a key was lost, add a new node";
+            files::expect_absent(file, advice)?;
         }
         files::make_folder(&self.out)?;
         for (file, key) in &files {

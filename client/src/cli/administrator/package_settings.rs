@@ -58,10 +58,8 @@ impl EtcFolder {
         if !path.exists() {
             return Ok(());
         }
-        let (from, to) = (
-            shell::path(&path),
-            shell::path(self.path(&format!("{name}.old"))),
-        );
+        let from = shell::path(&path);
+        let to = shell::path(self.path(&format!("{name}.old")));
         let what = format!("`{}` exists", path.display());
         Err(Failure::new(Exit::Usage, what).advise(format!(
             "nothing was changed; to set it up again, run `mv {from} {to}` first"

@@ -46,11 +46,8 @@ pub(crate) struct ExportPages {
 
 impl ExportPages {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let nodes: Vec<String> = self
-            .nodes
-            .iter()
-            .map(|node| format!("https://{node}"))
-            .collect();
+        let nodes = self.nodes.iter().map(|node| format!("https://{node}"));
+        let nodes: Vec<String> = nodes.collect();
         let target = EmptyFolder::require(&self.folder)?;
         let mut file_count = 0_usize;
         for (name, file) in uncompressed_files() {
@@ -78,12 +75,10 @@ impl ExportPages {
 }
 
 fn write(folder: &Path, name: &str, file: &[u8]) -> Outcome<()> {
-    let name = if name == "board.html" {
-        "index.html"
-    } else {
-        name
+    let path = match name {
+        "board.html" => folder.join("index.html"),
+        _ => folder.join(name),
     };
-    let path = folder.join(name);
     files::make_folder(path.parent().unwrap_or(folder))?;
     files::write_new(&path, file)
 }

@@ -180,13 +180,9 @@ impl Start {
         let hashes: Vec<_> = notes.iter().map(|it| it.note.leaf_hash()).collect();
         check(start.expect_only(manifest, &hashes, &clock).await)?;
         check(start.recover(manifest, leaves, &clock).await)?;
-        let newest = bundle::fetch(
-            start.connections,
-            Fingerprint::of(*opened.election.genesis()),
-        );
-        let (_, election) = newest
-            .await
-            .or_fail(Exit::NoAnswer, "no node sent the new bundle")?;
+        let fingerprint = Fingerprint::of(*opened.election.genesis());
+        let newest = bundle::fetch(start.connections, fingerprint).await;
+        let (_, election) = newest.or_fail(Exit::NoAnswer, "no node sent the new bundle")?;
         let client = Client::new(start.connections.clone(), Arc::new(election));
         let log = refill::longest_log(start.connections).await;
         let refilled = refill::send(&client, &notes, log.as_deref(), out).await?;

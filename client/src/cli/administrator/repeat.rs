@@ -55,12 +55,8 @@ impl SharedStats {
         encode_metrics: impl Fn(&RunStats) -> String + Clone + Send + Sync + 'static,
     ) -> Router {
         let stats = self.clone();
-        let metrics = async move || {
-            (
-                [(header::CONTENT_TYPE, METRICS_TYPE)],
-                encode_metrics(&stats.lock()),
-            )
-        };
+        let headers = [(header::CONTENT_TYPE, METRICS_TYPE)];
+        let metrics = async move || (headers, encode_metrics(&stats.lock()));
         Router::new().route("/metrics", get(metrics))
     }
 }
@@ -78,9 +74,8 @@ pub(super) async fn repeat(
         let mut runs = 0_u64;
         loop {
             let result = work().await;
-            stats
-                .lock()
-                .add(result.as_ref().ok().copied(), clock.unix());
+            let measure = result.as_ref().ok().copied();
+            stats.lock().add(measure, clock.unix());
             let exit = match result {
                 Ok(_) => Exit::Done,
                 // Errors in the command line do not go away by themselves.

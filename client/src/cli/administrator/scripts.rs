@@ -55,9 +55,7 @@ pub(super) async fn watch(
 ) -> Infallible {
     loop {
         let before = View::fetch(&connections).await;
-        let named_sites = sites
-            .iter()
-            .map(|site| (site.to_string(), Ok(site.clone())));
+        let named_sites = sites.iter().map(|it| (it.to_string(), Ok(it.clone())));
         let differences = differences(named_sites.collect(), &ca_pem).await;
         let must_match =
             runs_our_version(&before) && runs_our_version(&View::fetch(&connections).await);

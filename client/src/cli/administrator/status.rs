@@ -97,10 +97,9 @@ impl StatusReport {
         let row = |(address, answer): &(NodeAddress, Result<NodeStatus, Trouble>)| {
             let status = answer.as_ref().unwrap_or(&placeholder);
             let name = links::name_at(&self.view, address).filter(|_| answer.is_err());
-            let cell = |figure: u64| {
-                answer
-                    .as_ref()
-                    .map_or_else(|_| String::new(), |_| figure.to_string())
+            let cell = |figure: u64| match answer {
+                Ok(_) => figure.to_string(),
+                Err(_) => String::new(),
             };
             [
                 name.unwrap_or(&status.node).to_owned(),
@@ -227,9 +226,8 @@ fn node_problems(status: &NodeStatus, leaderless: bool) -> Vec<String> {
         return vec![format!("{node} is {}", status.role)];
     }
     let causes = health::own_causes(status, leaderless);
-    let mut problems: Vec<String> = causes
-        .map(|it| format!("{node}: {}", it.sentence))
-        .collect();
+    let problems = causes.map(|it| format!("{node}: {}", it.sentence));
+    let mut problems: Vec<String> = problems.collect();
     let is_listed = faults::find(status, &[Cause::CosigningStopped]).is_some();
     if !status.cosigning_stopped.is_empty() && !is_listed {
         let why = &status.cosigning_stopped;

@@ -51,10 +51,8 @@ impl Top {
     async fn watch(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
         let mut observer = self.watch_flags.observer(output, &self.network).await?;
-        let max_seconds = self
-            .watch_flags
-            .listen
-            .map_or(u64::MAX, |_| MAX_SECONDS_WITH_PAGE);
+        let page_address = self.watch_flags.listen;
+        let max_seconds = page_address.map_or(u64::MAX, |_| MAX_SECONDS_WITH_PAGE);
         let program = std::env::current_exe().unwrap_or_default();
         for update in 0..self.looks.unwrap_or(u64::MAX) {
             if update > 0 {

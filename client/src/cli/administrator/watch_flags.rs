@@ -69,24 +69,19 @@ impl WatchFlags {
 
     /// The addresses on the cards.
     pub(super) fn sites(&self) -> Vec<Site> {
-        self.pages
-            .iter()
-            .chain(&self.second_pages)
-            .cloned()
-            .collect()
+        let sites = self.pages.iter().chain(&self.second_pages);
+        sites.cloned().collect()
     }
 
     /// The given flags as lines for a service's file of settings.
     pub(super) fn env_lines(&self) -> String {
         let text = |site: &Option<Site>| site.as_ref().map(Site::to_string);
+        let backups = self.backups.as_ref().map(|it| it.display().to_string());
         let variables = [
             ("PAGES", text(&self.pages)),
             ("SECOND_PAGES", text(&self.second_pages)),
             ("READERS", text(&self.readers)),
-            (
-                "BACKUPS",
-                self.backups.as_ref().map(|it| it.display().to_string()),
-            ),
+            ("BACKUPS", backups),
             ("LISTEN", self.listen.map(|it| it.to_string())),
         ];
         let lines = variables.into_iter();

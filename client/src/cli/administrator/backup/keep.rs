@@ -56,10 +56,8 @@ pub(crate) struct Keep {
 
 impl Keep {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        fs::create_dir_all(&self.to).or_fail(
-            Exit::Usage,
-            format!("cannot write to `{}`", self.to.display()),
-        )?;
+        let what = format!("cannot write to `{}`", self.to.display());
+        fs::create_dir_all(&self.to).or_fail(Exit::Usage, what)?;
         let mut saved_names = Vec::new();
         let save = async || self.save_once(output, &mut saved_names).await;
         let stats = SharedStats::default();
@@ -74,11 +72,8 @@ impl Keep {
             let help =
                 "1 if the log lacks leaves of a checkpoint that the backup service has seen.";
             let lost = move || gauge("tally_backup_log_lost", help, u8::from(*is_lost.borrow()));
-            listener::serve(
-                address,
-                stats.metrics(move |it| encode_metrics(it) + &lost()),
-            )
-            .await?;
+            let routes = stats.metrics(move |it| encode_metrics(it) + &lost());
+            listener::serve(address, routes).await?;
         }
         repeat(output, (self.every, None), &stats, save).await
     }
@@ -90,11 +85,10 @@ impl Keep {
         let file = self.to.join(&name);
         let (inventory, tree) = save(output, &file, &self.remote, &self.reader).await?;
         saved_names.push(name);
-        output.result(
-            "tally.backup-saved/v1",
-            &inventory_json(&file, &inventory),
-            || format!("{}: {} leaves", file.display(), inventory.size),
-        )?;
+        let json = inventory_json(&file, &inventory);
+        output.result("tally.backup-saved/v1", &json, || {
+            format!("{}: {} leaves", file.display(), inventory.size)
+        })?;
         let copies = usize::try_from(self.copies).unwrap_or(usize::MAX);
         let is_covered = |old: &Inventory| {
             old.origin == inventory.origin && tree.root_at(old.size) == Some(old.root)
@@ -108,10 +102,8 @@ impl Keep {
 
 fn backup_name(now: UnixSeconds) -> String {
     let (prefix, suffix) = NAME_AFFIXES;
-    format!(
-        "{prefix}{}{suffix}",
-        timestamp(now).strftime("%Y%m%dT%H%M%SZ")
-    )
+    let time = timestamp(now).strftime("%Y%m%dT%H%M%SZ");
+    format!("{prefix}{time}{suffix}")
 }
 
 /// The name for a new backup. If the clock was set back, the name may exist; then the next free second is used.
@@ -164,17 +156,12 @@ fn is_backup_name(name: &str) -> bool {
 }
 
 fn encode_metrics(stats: &RunStats) -> String {
-    let failures = gauge(
-        "tally_backup_failed_since_success",
-        "Backups that were not saved since the last that was.",
-        stats.failure_streak,
-    );
+    let help = "Backups that were not saved since the last that was.";
+    let streak = stats.failure_streak;
+    let failures = gauge("tally_backup_failed_since_success", help, streak);
     let last_success = stats.last_success.map(|(time, leaves)| {
-        let time = gauge(
-            "tally_backup_last_success_timestamp_seconds",
-            "When the newest backup was saved.",
-            time,
-        );
+        let help = "When the newest backup was saved.";
+        let time = gauge("tally_backup_last_success_timestamp_seconds", help, time);
         let help = "Leaves in the newest backup.";
         time + &gauge("tally_backup_leaves", help, leaves)
     });

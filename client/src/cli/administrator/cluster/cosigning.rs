@@ -60,10 +60,8 @@ impl Cosigning {
         let summary = CosigningSummary::new(&view);
         output.result("tally.cluster-cosigning/v1", &summary, || summary.text())?;
         let is_cosigning = |node: &SigningNode| node.cosigns == Some(true);
-        Ok(health_exit(
-            summary.verdict.is_none() && summary.nodes.iter().all(is_cosigning),
-            &view,
-        ))
+        let is_healthy = summary.verdict.is_none() && summary.nodes.iter().all(is_cosigning);
+        Ok(health_exit(is_healthy, &view))
     }
 }
 

@@ -56,9 +56,8 @@ impl Freeze {
             ));
             if !self.yes && !output.ask("Freeze anyway?")? {
                 let what = format!("nothing was frozen, because {names} does not respond");
-                return Err(
-                    output.declined(what, "start it first, or repeat the command with --yes")
-                );
+                let advice = "start it first, or repeat the command with --yes";
+                return Err(output.declined(what, advice));
             }
         }
         print_result(output, &controls.freeze().await?)
@@ -96,10 +95,8 @@ fn print_result(output: Output, result: &FreezeResult) -> Outcome {
         } else {
             format!("only build {} may take part", builds.join(" or "))
         };
-        format!(
-            "{allowed}; {} will tell the other nodes",
-            result.nodes.join(", ")
-        )
+        let nodes = result.nodes.join(", ");
+        format!("{allowed}; {nodes} will tell the other nodes")
     })
 }
 

@@ -57,11 +57,8 @@ impl Guard {
                 "start, resume or fix the other node first; --force goes on, and stops reporting"
             }
         };
-        Err(
-            Failure::new(Exit::Unhealthy, format!("{what}; nothing was changed"))
-                .why(voters)
-                .advise(advice),
-        )
+        let failure = Failure::new(Exit::Unhealthy, format!("{what}; nothing was changed"));
+        Err(failure.why(voters).advise(advice))
     }
 }
 

@@ -261,18 +261,13 @@ pub(crate) struct ReplaceMember {
 impl ReplaceMember {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let session = self.options.open(output)?;
-        let successors = Successor::read_all(&self.successors).or_fail(
-            Exit::Usage,
-            format!(
-                "cannot read the versions in `{}`",
-                self.successors.display()
-            ),
-        )?;
+        let folder = &self.successors;
+        let what = format!("cannot read the versions in `{}`", folder.display());
+        let successors = Successor::read_all(folder).or_fail(Exit::Usage, what)?;
         let node = std::slice::from_ref(&self.node);
-        let guard_check = self
-            .guard
-            .check(output, &session.connections, Loss::Replacement, node);
-        guard_check.await?;
+        self.guard
+            .check(output, &session.connections, Loss::Replacement, node)
+            .await?;
         let replacement = Replacement {
             out: self.node,
             by: self.by,
@@ -359,11 +354,9 @@ pub(crate) struct ActivateSuccessor {
 
 impl ActivateSuccessor {
     pub(crate) async fn run(self, output: Output) -> Outcome {
+        let what = format!("no signed version in `{}`", self.folder.display());
         let version = Successor::read(&self.folder)
-            .or_fail(
-                Exit::Usage,
-                format!("no signed version in `{}`", self.folder.display()),
-            )
+            .or_fail(Exit::Usage, what)
             .advise("give the folder that `tally election next` and `tally election sign` wrote")?;
         let connections = self.remote.network.connect()?;
         let election = trust::open_folder(&self.remote.trust)?.election;
@@ -410,11 +403,10 @@ async fn describe_voters(output: Output, session: &OrderSession) -> String {
         }
     };
     let voters = poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await;
-    let voters = voters.map_or_else(|unsettled| unsettled, Some);
-    voters.map_or_else(
-        || "no node leads".to_owned(),
-        |it| it.describe_as(voters_noun(output)),
-    )
+    match voters {
+        Ok(voters) | Err(Some(voters)) => voters.describe_as(voters_noun(output)),
+        Err(None) => "no node leads".to_owned(),
+    }
 }
 
 impl From<Error> for Failure {

@@ -47,19 +47,16 @@ pub(crate) struct Restart {
 impl Restart {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let session = self.options.open(output)?;
-        let guard_check = self
-            .guard
-            .check(output, &session.connections, Loss::Stop, &self.only);
-        guard_check.await?;
+        self.guard
+            .check(output, &session.connections, Loss::Stop, &self.only)
+            .await?;
         let other_nodes = if self.guard.force {
             OtherNodes::Ignored
         } else {
             OtherNodes::Healthy
         };
         let view = View::tested(&session.connections).await;
-        let problems = Voters::of(&view)
-            .map(|it| it.problems())
-            .unwrap_or_default();
+        let problems = Voters::of(&view).map_or_else(Vec::new, |it| it.problems());
         let plan = restart::Restart {
             command: self.command,
             only: self.only,
@@ -80,9 +77,8 @@ impl Restart {
                 version,
             } = step
             {
-                nodes.push(
-                    json!({ "node": node, "version": version, "took_ms": after.as_millis() }),
-                );
+                let took_ms = after.as_millis();
+                nodes.push(json!({ "node": node, "version": version, "took_ms": took_ms }));
             }
         });
         restarting.await?;

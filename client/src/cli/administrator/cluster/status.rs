@@ -103,12 +103,8 @@ impl MemberRow {
     /// The node's row in the table.
     fn row(&self) -> [String; 9] {
         let status = &self.status;
-        let state = match (
-            status.draining,
-            status.ready,
-            status.role.as_str(),
-            self.votes,
-        ) {
+        let role = status.role.as_str();
+        let state = match (status.draining, status.ready, role, self.votes) {
             (true, ..) => "drained",
             (false, true, ..) => "ready",
             // The members list it as a voter, but it has no log: it has lost its data directory.
@@ -116,7 +112,7 @@ impl MemberRow {
             (false, false, "waiting", false) => "to be added",
             (false, false, ..) => "not ready",
         };
-        let role = match status.role.as_str() {
+        let role = match role {
             "silent" => "not responding",
             role => role,
         };
@@ -215,10 +211,7 @@ impl ClusterSummary {
 
     /// The builds that the nodes run, and those that may take part.
     fn builds_text(&self) -> String {
-        let versions = self
-            .members
-            .iter()
-            .map(|member| member.status.version.as_str());
+        let versions = self.members.iter().map(|it| it.status.version.as_str());
         let running: BTreeSet<&str> = versions.filter(|version| !version.is_empty()).collect();
         let running: Vec<&str> = running.into_iter().collect();
         let allowed = if self.allowed_builds.is_empty() {
@@ -296,11 +289,7 @@ fn problems(view: &View, members: &[MemberRow]) -> Vec<String> {
         }
     }
     let in_manifest = |member: &&MemberRow| member.line == "node";
-    if leader.status().joint
-        || members
-            .iter()
-            .any(|member| member.votes != in_manifest(&member))
-    {
+    if leader.status().joint || members.iter().any(|it| it.votes != in_manifest(&it)) {
         let nodes = members.iter().filter(in_manifest);
         let nodes: Vec<&str> = nodes.map(|member| member.status.node.as_str()).collect();
         problems.push(format!(

@@ -77,9 +77,8 @@ impl AlertFlags {
         if !self.test_alert {
             return Ok(check_codes(&self.alert_codes, &node.genesis, sender, now));
         }
-        alertmanager
-            .post("api/v2/alerts", &test_alert(node, sender, now))
-            .await?;
+        let alert = test_alert(node, sender, now);
+        alertmanager.post("api/v2/alerts", &alert).await?;
         Ok(Check::not_checked(
             Topic::Alerts,
             "Alertmanager has taken a test alert with a code for the person on call",
@@ -103,9 +102,8 @@ async fn prometheus_fault(prometheus: &Server, node: &NodeStatus) -> Result<Opti
         return Ok(Some(Check::missing(Topic::Alerts, message, remedy)));
     }
     // Other sets of rules have a `Watchdog` too.
-    let rules = prometheus
-        .text("api/v1/rules", &[("type", "alert")])
-        .await?;
+    let query = [("type", "alert")];
+    let rules = prometheus.text("api/v1/rules", &query).await?;
     Ok((!rules.contains("\"TallyNoLeader\""))
         .then(|| not_set_up("Prometheus lacks Tally's alert rules")))
 }
@@ -114,21 +112,16 @@ async fn alertmanager_fault(alertmanager: &Server) -> Result<Option<Check>, Stri
     let watchdog = [("filter", "alertname=\"Watchdog\"")];
     let alerts: Vec<Value> = alertmanager.json("api/v2/alerts", &watchdog).await?;
     if alerts.is_empty() {
-        return Ok(Some(not_set_up(
-            "the alert `Watchdog`, which always fires, has not reached Alertmanager",
-        )));
+        let message = "the alert `Watchdog`, which always fires, has not reached Alertmanager";
+        return Ok(Some(not_set_up(message)));
     }
     let silences: Vec<Silence> = alertmanager.json("api/v2/silences", &[]).await?;
-    Ok(silences
-        .iter()
-        .find(|it| it.may_hide_faults())
-        .map(|Silence { id, .. }| {
-            Check::missing(
-                Topic::Alerts,
-                format!("the silence {id} in Alertmanager may hide alerts"),
-                "end it with `amtool --alertmanager.url=URL silence expire ID`",
-            )
-        }))
+    let silence = silences.iter().find(|it| it.may_hide_faults());
+    Ok(silence.map(|Silence { id, .. }| {
+        let message = format!("the silence {id} in Alertmanager may hide alerts");
+        let remedy = "end it with `amtool --alertmanager.url=URL silence expire ID`";
+        Check::missing(Topic::Alerts, message, remedy)
+    }))
 }
 
 #[derive(Deserialize)]
@@ -166,10 +159,8 @@ impl Silence {
 }
 
 fn test_alert(node: &NodeStatus, sender: Option<&str>, now: u64) -> Value {
-    let (code, sender_suffix) = (
-        alert_code(&node.genesis, sender, now / HOUR),
-        sender_suffix(sender),
-    );
+    let code = alert_code(&node.genesis, sender, now / HOUR);
+    let sender_suffix = sender_suffix(sender);
     json!([{
         // With the same labels Alertmanager would not send a second test.
         "labels": { "alertname": "TallyTestAlert", "severity": "page", "sent": now.to_string() },

@@ -48,10 +48,8 @@ pub(super) async fn check_folder(
             ));
         }
         Err(error) => {
-            return unknown(
-                format!("cannot read the folder `{}`: {error}", folder.display()),
-                FOLDER_ADVICE,
-            );
+            let message = format!("cannot read the folder `{}`: {error}", folder.display());
+            return unknown(message, FOLDER_ADVICE);
         }
     };
     let name = format!("`{}`", file.display());
@@ -100,6 +98,7 @@ pub(super) async fn check_metrics(prometheus: &Server, node: &NodeStatus) -> Che
         prometheus
             .query_number("max(tally_backup_last_success_timestamp_seconds{job=\"tally-backup\"})"),
     );
+    let now = SystemClock::start().unix().get();
     let age = match answers {
         Err(cause) => return unknown(cause),
         Ok((0, ..) | (_, None, _)) => {
@@ -107,11 +106,7 @@ pub(super) async fn check_metrics(prometheus: &Server, node: &NodeStatus) -> Che
         }
         Ok((_, Some(0), _)) => Err("the backup service does not respond to Prometheus".to_owned()),
         Ok((_, _, None)) => Err("the backup service has saved nothing since its start".to_owned()),
-        Ok((_, _, Some(saved))) => age_if_recent(
-            "the service's last backup",
-            saved,
-            SystemClock::start().unix().get(),
-        ),
+        Ok((_, _, Some(saved))) => age_if_recent("the service's last backup", saved, now),
     };
     match age {
         Ok(age) => Check::proven(

@@ -42,11 +42,9 @@ impl<'l> Checklist<'l> {
             }
             details.extend(check.limit.clone());
             details.extend(check.remedy.iter().map(|remedy| format!("now: {remedy}")));
-            lines.extend(
-                details
-                    .iter()
-                    .map(|line| format!("    {}", printable::line(line))),
-            );
+            for line in &details {
+                lines.push(format!("    {}", printable::line(line)));
+            }
         }
         lines.push(String::new());
         if let (Some(election), Some(true)) = (self.election, self.rehearsal) {
@@ -99,15 +97,11 @@ fn county_table(counties: &[CountyChairs]) -> Vec<String> {
     let rows = lagging.iter().take(MAX_COUNTIES).map(|it| {
         let counts =
             [it.chairs, it.opened, it.practised, it.lacking].map(|count| count.to_string());
-        [it.name.clone()]
-            .into_iter()
-            .chain(counts)
-            .collect::<Vec<_>>()
+        let cells = [it.name.clone()].into_iter().chain(counts);
+        cells.collect::<Vec<_>>()
     });
-    let table = table(
-        ["county", "chairs", "opened", "practised", "more needed"],
-        rows,
-    );
+    let header = ["county", "chairs", "opened", "practised", "more needed"];
+    let table = table(header, rows);
     let more = lagging.len().saturating_sub(MAX_COUNTIES);
     let more =
         (more > 0).then(|| format!("and {more} more; --json and the supervisor's page list all"));

@@ -18,44 +18,24 @@ pub(super) fn check_nodes(checks: &[checkup::Check], view: &View) -> Check {
     let has_failed = |it: &&checkup::Check| !is_page_check(it) && it.verdict != Verdict::Passed;
     let failed: Vec<_> = checks.iter().filter(has_failed).collect();
     if let Some(first_failed) = failed.first() {
-        let messages: Vec<&str> = failed
-            .iter()
-            .copied()
-            .map(checkup::Check::message)
-            .collect();
-        return Check::missing(
-            Topic::Nodes,
-            messages.join("; "),
-            first_failed.remedy().unwrap_or_default(),
-        );
+        let messages: Vec<&str> = failed.iter().map(|it| it.message()).collect();
+        let remedy = first_failed.remedy().unwrap_or_default();
+        return Check::missing(Topic::Nodes, messages.join("; "), remedy);
     }
-    let members = view
-        .leader()
-        .into_iter()
-        .flat_map(|leader| &leader.status().members);
-    let voters: Vec<&str> = members
-        .filter(|it| it.voter)
-        .map(|it| it.name.as_str())
-        .collect();
-    let without_address: Vec<&str> = voters
-        .iter()
-        .copied()
-        .filter(|id| view.node(id).is_err())
-        .collect();
+    let leader = view.leader().into_iter();
+    let members = leader.flat_map(|leader| &leader.status().members);
+    let voters = members.filter(|it| it.voter);
+    let voters: Vec<&str> = voters.map(|it| it.name.as_str()).collect();
+    let mut without_address = voters.clone();
+    without_address.retain(|id| view.node(id).is_err());
     if !without_address.is_empty() {
         let message = format!("no address was given for {}", without_address.join(", "));
-        return Check::not_checked(
-            Topic::Nodes,
-            message,
-            "name every node in --nodes or TALLY_NODES",
-        );
+        let remedy = "name every node in --nodes or TALLY_NODES";
+        return Check::not_checked(Topic::Nodes, message, remedy);
     }
     let message = format!("{} pass every check of `tally doctor`", voters.join(", "));
-    Check::proven(
-        Topic::Nodes,
-        message,
-        "that they have separate power and networks",
-    )
+    let caveat = "that they have separate power and networks";
+    Check::proven(Topic::Nodes, message, caveat)
 }
 
 /// Whether phones accept the certificates, and get the release's scripts. The nodes' own names can show a fault, but
@@ -63,11 +43,8 @@ pub(super) fn check_nodes(checks: &[checkup::Check], view: &View) -> Check {
 pub(super) fn check_phones(checks: &[checkup::Check], pages: &[NodeAddress]) -> Option<Check> {
     let mut checks = checks.iter().filter(|it| is_page_check(it));
     if let Some(check) = checks.find(|it| it.verdict != Verdict::Passed) {
-        return Some(Check::missing(
-            Topic::Phones,
-            check.message(),
-            check.remedy().unwrap_or_default(),
-        ));
+        let remedy = check.remedy().unwrap_or_default();
+        return Some(Check::missing(Topic::Phones, check.message(), remedy));
     }
     let names: Vec<&str> = pages.iter().map(NodeAddress::as_str).collect();
     let message = format!(

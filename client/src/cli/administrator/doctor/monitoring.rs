@@ -32,10 +32,8 @@ pub(super) fn parse_url(text: &str) -> Result<Url, &'static str> {
 pub(super) async fn watched_nodes(prometheus: &Server, node: &NodeStatus) -> Result<u64, String> {
     let kind = if node.rehearsal { "rehearsal" } else { "live" };
     let labels = format!("job=\"tally\",election={:?},kind={kind:?}", node.election);
-    let nodes = prometheus
-        .query_number(&format!("count(tally_election_info{{{labels}}})"))
-        .await?;
-    Ok(nodes.unwrap_or(0))
+    let query = format!("count(tally_election_info{{{labels}}})");
+    Ok(prometheus.query_number(&query).await?.unwrap_or(0))
 }
 
 impl Server {
@@ -87,19 +85,15 @@ impl Server {
     }
 
     pub(super) async fn post(&self, path: &str, body: &Value) -> Result<(), String> {
-        let request = self
-            .client
-            .post(self.url_of(path))
-            .header(CONTENT_TYPE, "application/json");
+        let request = self.client.post(self.url_of(path));
+        let request = request.header(CONTENT_TYPE, "application/json");
         self.send(request.body(body.to_string())).await.map(drop)
     }
 
     fn url_of(&self, path: &str) -> Url {
         let mut address = self.address.clone();
-        address.set_path(&format!(
-            "{}/{path}",
-            self.address.path().trim_end_matches('/')
-        ));
+        let base = self.address.path().trim_end_matches('/');
+        address.set_path(&format!("{base}/{path}"));
         address
     }
 
@@ -120,10 +114,7 @@ impl Server {
 fn reachable_base(posted_to: &str, prometheus: &Url) -> Option<Url> {
     let (base, _) = posted_to.rsplit_once("/api/")?;
     let mut address = parse_url(base).ok()?;
-    if matches!(
-        address.host_str(),
-        Some("127.0.0.1" | "localhost" | "[::1]")
-    ) {
+    if let Some("127.0.0.1" | "localhost" | "[::1]") = address.host_str() {
         address.set_host(prometheus.host_str()).ok()?;
     }
     Some(address)

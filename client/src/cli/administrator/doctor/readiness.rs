@@ -50,11 +50,8 @@ impl ReadinessFlags {
         (view, checks): (&View, &[checkup::Check]),
     ) -> Outcome<Readiness> {
         let connections = network.connect()?;
-        let key = self
-            .key
-            .as_ref()
-            .map(|file| self.passphrases.signer(output, file));
-        let key = key.transpose()?;
+        let open = |file: &PathBuf| self.passphrases.signer(output, file);
+        let key = self.key.as_ref().map(open).transpose()?;
         let mut own_checks = vec![health::check_nodes(checks, view)];
         own_checks.extend(health::check_phones(checks, pages));
 
@@ -75,14 +72,9 @@ impl ReadinessFlags {
         }
         // The first answer counts, and the leader has the newest state.
         let mut responding = network.clone();
-        let other_nodes = view
-            .responding()
-            .filter(|other| other.status().tree_size > 0);
-        responding.nodes = [node]
-            .into_iter()
-            .chain(other_nodes)
-            .map(|it| it.address.clone())
-            .collect();
+        let other_nodes = view.responding().filter(|it| it.status().tree_size > 0);
+        let nodes = [node].into_iter().chain(other_nodes);
+        responding.nodes = nodes.map(|it| it.address.clone()).collect();
         let desks = responding.desks()?;
         match key {
             Some(key) => share(output, &desks, node.status(), own_checks, &key).await,
@@ -95,12 +87,9 @@ impl ReadinessFlags {
 fn unchecked_list() -> Readiness {
     let (cause, remedy) = ("no node with the election responds", "fix the nodes first");
     let list = Readiness::unknown(cause, remedy);
-    let topics: Vec<_> = list.checks.iter().map(|check| check.topic).collect();
-    list.with(
-        topics
-            .into_iter()
-            .map(|topic| Check::not_checked(topic, cause, remedy)),
-    )
+    let not_checked = |check: &Check| Check::not_checked(check.topic, cause, remedy);
+    let checks: Vec<_> = list.checks.iter().map(not_checked).collect();
+    list.with(checks)
 }
 
 /// A node's own checks. If none sends them, they are listed as not checked.
@@ -183,11 +172,7 @@ fn first_list(answers: Vec<Result<Readiness, NotDone>>) -> Result<Readiness, Not
 
 pub(super) fn with_installed_paths(mut list: Readiness) -> Readiness {
     let program = std::env::current_exe().unwrap_or_default();
-    for remedy in list
-        .checks
-        .iter_mut()
-        .filter_map(|check| check.remedy.as_mut())
-    {
+    for remedy in list.checks.iter_mut().filter_map(|it| it.remedy.as_mut()) {
         *remedy = with_doc_paths(remedy, &program);
     }
     list

@@ -60,11 +60,8 @@ impl Problems {
         if self.0.is_empty() {
             return Ok(());
         }
-        let failure = Failure::new(
-            Exit::Usage,
-            format!("cannot set up {id}; nothing was written"),
-        );
-        Err(failure.why_each(self.0.drain(..)))
+        let what = format!("cannot set up {id}; nothing was written");
+        Err(Failure::new(Exit::Usage, what).why_each(self.0.drain(..)))
     }
 }
 
@@ -91,10 +88,8 @@ impl Material {
         }
         if !problems.0.is_empty() {
             let searched: Vec<String> = folders.iter().map(|it| it.display().to_string()).collect();
-            problems.add(
-                &format!("searched in {}", searched.join(", ")),
-                "give other folders with --from DIR",
-            );
+            let what = format!("searched in {}", searched.join(", "));
+            problems.add(&what, "give other folders with --from DIR");
             problems.fail_if_any(id)?;
         }
         Ok(material)
@@ -107,11 +102,7 @@ impl Material {
         output: Output,
         passphrases: &Passphrases,
     ) -> Outcome<Option<String>> {
-        if !self
-            .files
-            .iter()
-            .any(|file| keyfile::is_sealed_pem(&file.text))
-        {
+        if !self.files.iter().any(|it| keyfile::is_sealed_pem(&it.text)) {
             return Ok(None);
         }
         let entered = self.ask_passphrase(output, passphrases)?;
@@ -141,9 +132,7 @@ impl Material {
 
     pub(super) fn into_files(self) -> Vec<NewFile> {
         let files = self.files.into_iter();
-        files
-            .map(|file| (file.name, file.text.into_bytes()))
-            .collect()
+        files.map(|it| (it.name, it.text.into_bytes())).collect()
     }
 
     /// The passphrase of the keys, if they are encrypted. It must open both.
@@ -201,10 +190,9 @@ impl Material {
             return Ok(());
         };
         let (log, cosigner) = (self.key("log.key")?, self.key("cosigner.key")?);
-        let has_our_keys = |line: &&&NodeLine| {
-            line.log == *log.verifier() && line.cosigner == *cosigner.verifier()
-        };
-        if lines.iter().any(|line| has_our_keys(&line)) {
+        let has_our_keys =
+            |it: &&NodeLine| it.log == *log.verifier() && it.cosigner == *cosigner.verifier();
+        if lines.iter().any(has_our_keys) {
             return Ok(());
         }
         let mut compare = |name: &str, key: &KeyFile, expected: &VerifierKey| {

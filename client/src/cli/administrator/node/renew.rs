@@ -128,9 +128,7 @@ impl Renew {
             return chain.accepted_by(&ca, &peer_host(self.id.as_str()), now);
         }
         let advertised = node.field("api", "advertise").unwrap_or_default();
-        let host = advertised
-            .rsplit_once(':')
-            .map_or(advertised, |(host, _)| host);
+        let (host, _) = advertised.rsplit_once(':').unwrap_or((advertised, ""));
         let host = host.trim_start_matches('[').trim_end_matches(']');
         chain.accepted_by_tools_or_browsers(&ca, host, now)
     }

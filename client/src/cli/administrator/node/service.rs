@@ -1,6 +1,5 @@
 //! `tally node service`: writes the settings of the canary and the backups below `/etc/tally`.
 
-use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
@@ -64,13 +63,8 @@ impl Service {
         })?;
         self.check_read_key()?;
         let ca = install_ca(&etc, ca)?;
-        let nodes: Vec<String> = self
-            .remote
-            .network
-            .nodes
-            .iter()
-            .map(ToString::to_string)
-            .collect();
+        let nodes = self.remote.network.nodes.iter();
+        let nodes: Vec<String> = nodes.map(ToString::to_string).collect();
         let mut text = format!(
             "TALLY_NODES={}\nTALLY_CA={ca}\nTALLY_FINGERPRINT={fingerprint}\n",
             nodes.join(",")
@@ -78,8 +72,7 @@ impl Service {
         if let Some(key) = &self.key {
             secrets::read(key)?;
             etc.add("canary.key", secrets::read_text(key)?.as_bytes())?;
-            // Writing to a string cannot fail.
-            let _ = writeln!(text, "TALLY_KEY=/etc/tally/canary.key");
+            text.push_str("TALLY_KEY=/etc/tally/canary.key\n");
             text.push_str(&self.watch_flags.env_lines());
         }
         if let Some(key) = &self.read_key {

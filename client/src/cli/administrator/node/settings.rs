@@ -94,10 +94,8 @@ impl Settings<'_> {
         if self.desk_networks.is_empty() {
             return "# [desks]\n# networks = [\"10.20.0.0/16\"]".to_owned();
         }
-        format!(
-            "[desks]\nnetworks = {}",
-            toml::Value::from(self.desk_networks.to_vec())
-        )
+        let networks = toml::Value::from(self.desk_networks.to_vec());
+        format!("[desks]\nnetworks = {networks}")
     }
 
     /// The date and time zone for published files and pages, or a commented example if none were given.

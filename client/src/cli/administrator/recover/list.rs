@@ -119,10 +119,8 @@ impl EvidenceFlags {
         let mut seen = Vec::new();
         for receipt in receipts.iter().filter(|it| it.index().get() >= size) {
             let (index, entry) = (receipt.index().get(), receipt.entry());
-            missing.insert(
-                (index, leaf_hash(entry)),
-                MissingNote::leaf(index, entry, "receipt"),
-            );
+            let leaf = MissingNote::leaf(index, entry, "receipt");
+            missing.insert((index, leaf_hash(entry)), leaf);
         }
         let tree_size = |receipt: &Receipt| receipt.checkpoint().checkpoint().size.get();
         if let Some(leaves) = receipts.iter().map(tree_size).max() {
@@ -135,10 +133,8 @@ impl EvidenceFlags {
             check_same_prefix(leaves, &other_leaves, folder)?;
             let end = u64::try_from(other_leaves.len()).unwrap_or(u64::MAX);
             for (index, entry) in (0..).zip(&other_leaves).skip(leaves.len()) {
-                let leaf = || MissingNote::leaf(index, entry, "log");
-                missing
-                    .entry((index, leaf_hash(entry)))
-                    .or_insert_with(leaf);
+                let slot = missing.entry((index, leaf_hash(entry)));
+                slot.or_insert_with(|| MissingNote::leaf(index, entry, "log"));
             }
             let by = folder.display().to_string();
             if end > longest_copy.as_ref().map_or(size, |(end, _)| *end) {
@@ -174,12 +170,8 @@ impl CopySummary {
         for tree in &self.seen {
             lines.push(format!("{} leaves were seen by {}", tree.leaves, tree.by));
         }
-        lines.extend(
-            self.missing
-                .iter()
-                .chain(&self.waiting)
-                .map(MissingNote::text),
-        );
+        let notes = self.missing.iter().chain(&self.waiting);
+        lines.extend(notes.map(MissingNote::text));
         lines.push(match self.unaccounted {
             0 => "no further leaf is known to be missing".to_owned(),
             count => format!(
@@ -221,12 +213,8 @@ impl MissingNote {
 
     fn text(&self) -> String {
         let unit = self.unit.as_ref().map(|unit| format!(" of {unit}"));
-        let what = format!(
-            "{}{}, code {}",
-            self.kind,
-            unit.unwrap_or_default(),
-            self.code
-        );
+        let unit = unit.unwrap_or_default();
+        let what = format!("{}{unit}, code {}", self.kind, self.code);
         match (self.leaf_index, &self.file) {
             (Some(index), _) => {
                 let shown_by = self.shown_by.unwrap_or_default();
@@ -382,10 +370,8 @@ fn check_receipts(leaves: &[Vec<u8>], receipts: &[Receipt]) -> Outcome<()> {
     for receipt in receipts {
         let index = receipt.index().get();
         let position = usize::try_from(index).unwrap_or(usize::MAX);
-        if leaves
-            .get(position)
-            .is_some_and(|leaf| leaf_hash(leaf) != receipt.leaf_hash())
-        {
+        let leaf = leaves.get(position);
+        if leaf.is_some_and(|leaf| leaf_hash(leaf) != receipt.leaf_hash()) {
             return Err(Failure::new(
                 Exit::Invalid,
                 format!("leaf {index} of the copy differs from the one that a receipt proves"),

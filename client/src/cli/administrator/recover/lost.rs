@@ -60,19 +60,14 @@ impl Sources {
         output: Output,
     ) -> Outcome<Vec<LostNote>> {
         let election = &*opened.election;
-        let logs = self
-            .logs
-            .iter()
-            .map(|folder| OtherLog::read(folder, election));
+        let logs = self.logs.iter().map(|it| OtherLog::read(it, election));
         let mut logs = logs.collect::<Outcome<Vec<_>>>()?;
         logs.sort_by_key(|log| log.cosigned_at);
         let mut receipts = list::read_receipts(&self.receipts, election, output)?;
         // `start` cannot restore an amendment that depends on another lost act, such as a void.
         receipts.extend(opened.bundle.lost_amendments(election));
-        let (in_log, in_copies) = (
-            hashes(current),
-            hashes(logs.iter().flat_map(|it| &it.leaves)),
-        );
+        let in_log = hashes(current);
+        let in_copies = hashes(logs.iter().flat_map(|it| &it.leaves));
         let is_wanted = |it: &Receipt| it.lost().is_some() || !in_log.contains(&it.leaf_hash());
         receipts.retain(|it| is_wanted(it) && !in_copies.contains(&it.leaf_hash()));
 
@@ -142,13 +137,11 @@ impl<'p> OtherLog<'p> {
         let leaves = log::read_leaves(folder)?;
         let signed = Folder::at(folder).checkpoint().ok().flatten();
         let signed = signed.filter(|it| it.checkpoint().root == log::root_of(&leaves));
-        let endorsed = signed
-            .and_then(|it| judge(&it, election).ok())
-            .ok_or_else(|| {
-                let what = format!("`{}` is no cosigned log of this election", folder.display());
-                Failure::new(Exit::Invalid, what)
-                    .advise("`tally log verify --from DIR` names the cause")
-            })?;
+        let Some(endorsed) = signed.and_then(|it| judge(&it, election).ok()) else {
+            let what = format!("`{}` is no cosigned log of this election", folder.display());
+            let advice = "`tally log verify --from DIR` names the cause";
+            return Err(Failure::new(Exit::Invalid, what).advise(advice));
+        };
         let cosigned_at = endorsed.signers.into_iter().map(|(_, time)| time).min();
         Ok(Self {
             folder,

@@ -76,25 +76,17 @@ impl Manifest {
         let mut random = SystemRandom;
         let new_nodes = self.new_nodes(election, &mut random)?;
         let nodes = if new_nodes.is_empty() {
-            self.lines
-                .iter()
-                .map(|file| read_line(file))
-                .collect::<Outcome<Vec<_>>>()?
+            let lines = self.lines.iter().map(|file| read_line(file));
+            lines.collect::<Outcome<Vec<_>>>()?
         } else {
             new_nodes.iter().map(|(_, keys)| keys.line()).collect()
         };
-        let recovering = recovering(
-            election,
-            &leaves,
+        let (origin, what) = (
             self.origin.clone(),
-            nodes,
-            &mut random,
-            now,
-        )
-        .or_fail(
-            Exit::Usage,
             "cannot write a version that continues this log",
-        )?;
+        );
+        let recovering = recovering(election, &leaves, origin, nodes, &mut random, now)
+            .or_fail(Exit::Usage, what)?;
         plan::warn_of_log_keys(&recovering.manifest);
         files::EmptyFolder::require(&self.out)?;
         files::make_folder(&self.out)?;
@@ -118,11 +110,8 @@ impl Manifest {
         election: &Election,
         random: &mut SystemRandom,
     ) -> Outcome<Vec<(NodePlan, NodeKeys)>> {
-        let lines = election
-            .versions()
-            .iter()
-            .map(receipt::Version::manifest)
-            .flat_map(|manifest| manifest.nodes.iter().chain(&manifest.spares));
+        let manifests = election.versions().iter().map(receipt::Version::manifest);
+        let lines = manifests.flat_map(|manifest| manifest.nodes.iter().chain(&manifest.spares));
         let max_ordinal = lines.map(|line| line.ordinal).max().unwrap_or(0);
         let log_key = make_log_key(&self.origin, random);
         let mut new_nodes = Vec::new();

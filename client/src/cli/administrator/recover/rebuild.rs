@@ -49,10 +49,8 @@ impl Rebuild {
         let receipts = read_receipts(&self.receipts, &opened.election, output)?;
         let receipts = receipts.into_iter().map(|it| (it.index().get(), it));
         let receipts = keep_newest_log(receipts.collect())?;
-        let by_index = receipts.iter();
-        let mut entries: BTreeMap<u64, &[u8]> = by_index
-            .map(|(index, receipt)| (*index, receipt.entry()))
-            .collect();
+        let entries = receipts.iter().map(|(index, it)| (*index, it.entry()));
+        let mut entries: BTreeMap<u64, &[u8]> = entries.collect();
         for entry in &first_leaf {
             entries.entry(0).or_insert(entry);
         }
@@ -105,7 +103,7 @@ impl Rebuild {
 }
 
 /// The receipts of the log with the largest tree. If the election was recovered before, there are receipts of two logs.
-fn keep_newest_log(receipts: BTreeMap<u64, Receipt>) -> Outcome<BTreeMap<u64, Receipt>> {
+fn keep_newest_log(mut receipts: BTreeMap<u64, Receipt>) -> Outcome<BTreeMap<u64, Receipt>> {
     let tree_size = |receipt: &Receipt| receipt.checkpoint().checkpoint().size;
     let newest = receipts
         .values()
@@ -115,7 +113,6 @@ fn keep_newest_log(receipts: BTreeMap<u64, Receipt>) -> Outcome<BTreeMap<u64, Re
             Failure::new(Exit::CannotVerify, "no receipt is valid")
                 .advise("check the bundle; it must belong to the same election as the receipts")
         })?;
-    let mut receipts = receipts;
     receipts.retain(|_, receipt| receipt.checkpoint().checkpoint().origin == newest);
     Ok(receipts)
 }

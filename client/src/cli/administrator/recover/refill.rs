@@ -64,10 +64,8 @@ impl Refill {
         })?;
         let connections = self.reader.add_to(output, connections)?;
         let log = longest_log(&connections).await;
-        let known = (
-            log.as_deref().unwrap_or_default(),
-            copied_leaves(&opened.election),
-        );
+        let copy_size = copied_leaves(&opened.election);
+        let known = (log.as_deref().unwrap_or_default(), copy_size);
         let notes = self.sources.notes(&opened, known, output)?;
         let client = Client::new(connections, Arc::clone(&opened.election))
             .with_schedule(self.patience.schedule());
@@ -181,9 +179,8 @@ impl Triage<'_> {
             }
             Decision::SignAgain
         } else if matches!(leaf, Leaf::Publish(_)) {
-            let night = effect::fetch_night_state(self.connections)
-                .await
-                .unwrap_or_default();
+            let night = effect::fetch_night_state(self.connections).await;
+            let night = night.unwrap_or_default();
             let shows_all = night.published > 0 && night.published == night.reported;
             if shows_all {
                 Decision::Done
@@ -254,10 +251,8 @@ impl Refilled {
         if !is_new || is_canary(&lost.leaf, election) {
             return;
         }
-        if effect == Effect::Corrected
-            && lost.follows_gap
-            && election.latest().rules().has_safeguards()
-        {
+        let has_safeguards = election.latest().rules().has_safeguards();
+        if effect == Effect::Corrected && lost.follows_gap && has_safeguards {
             self.corrections.push(name.clone());
         }
         let mut new_notes = newer.into_iter().flatten();
@@ -312,10 +307,8 @@ impl Refilled {
     }
 
     pub(super) fn text(&self) -> String {
-        let mut lines = vec![format!(
-            "lost notes that were recorded now: {}",
-            self.recorded
-        )];
+        let recorded = self.recorded;
+        let mut lines = vec![format!("lost notes that were recorded now: {recorded}")];
         lines.extend(self.gap_before.map(|leaf| {
             format!(
                 "this command got no receipt for some leaves before leaf {leaf} of the old log; ask the chairs of all \
