@@ -66,10 +66,8 @@ impl Act for AmendElection {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let mut edits = self.edits(session.rules(), session.election.latest().roster())?;
         for Renaming { old, new } in &self.rename_precinct {
-            edits.push(new_edit(
-                EditSubject::Unit(find_precinct(session, old).await?),
-                new,
-            )?);
+            let id = find_precinct(session, old).await?;
+            edits.push(new_edit(EditSubject::Unit(id), new)?);
         }
         edits.sort_by(|one, other| one.subject().cmp(other.subject()));
         check_list(&edits)?;
@@ -86,10 +84,7 @@ impl AmendElection {
     /// The edits for which the bundle has all ids.
     fn edits(&self, rules: &Rules, roster: &Roster) -> Outcome<Vec<Edit>> {
         let mut edits = Vec::new();
-        let contest = self
-            .contest
-            .as_deref()
-            .map(|input| find_contest(rules, input));
+        let contest = self.contest.as_deref().map(|it| find_contest(rules, it));
         let contest = contest.transpose()?;
         for Renaming { old, new } in &self.rename_candidate {
             let id = find_candidate(rules, contest, old)?;
@@ -97,17 +92,13 @@ impl AmendElection {
             edits.push(new_edit(EditSubject::Group(id), name)?);
         }
         for Renaming { old, new } in &self.rename_contest {
-            edits.push(new_edit(
-                EditSubject::Group(find_contest(rules, old)?.row()),
-                new,
-            )?);
+            let id = find_contest(rules, old)?.row();
+            edits.push(new_edit(EditSubject::Group(id), new)?);
         }
         for Renaming { old, new } in &self.rename_county {
             let choices = roster.counties().map(|it| (&it.id, &it.name));
-            edits.push(new_edit(
-                EditSubject::County(find_id("county", old, choices)?),
-                new,
-            )?);
+            let id = find_id("county", old, choices)?;
+            edits.push(new_edit(EditSubject::County(id), new)?);
         }
         edits.extend(self.additions(rules, contest)?);
         if let Some(title) = &self.title {
@@ -170,9 +161,7 @@ fn find_candidate(rules: &Rules, contest: Option<ContestId>, input: &str) -> Out
     for contest_rules in rules.parts().filter(is_selected) {
         for group in contest_rules.groups() {
             let id = contest_rules.whole_group(&group.id);
-            let full_name = rules
-                .group(&id)
-                .map_or(&group.name, |full_name| &full_name.name);
+            let full_name = rules.group(&id).map_or(&group.name, |it| &it.name);
             // `find` sees one name of each candidate: the one that the person may have meant.
             let name = if group.id.as_str() == input && rules.has_contests() {
                 input
@@ -184,18 +173,13 @@ fn find_candidate(rules: &Rules, contest: Option<ContestId>, input: &str) -> Out
             choices.push((id, name.to_owned()));
         }
     }
-    find_id(
-        "candidate",
-        input,
-        choices.iter().map(|(id, name)| (id, name)),
-    )
+    let choices = choices.iter().map(|(id, name)| (id, name));
+    find_id("candidate", input, choices)
 }
 
 /// `Ash` for `Governor: Ash`, which is how `tally election show` lists a candidate.
 fn without_contest<'n>(rules: &Rules, id: &GroupId, name: &'n str) -> &'n str {
-    let owner = rules
-        .parts()
-        .find(|contest_rules| contest_rules.part_group(id).is_some());
+    let owner = rules.parts().find(|it| it.part_group(id).is_some());
     owner
         .and_then(Rules::contest)
         .and_then(|contest| name.trim().strip_prefix(&contest.name)?.strip_prefix(':'))
@@ -305,15 +289,12 @@ fn check_effect(edits: &[Edit], election: &Election) -> Outcome<()> {
         if let Some(owner) = edit.other_owner(&rules, &past_edits, text::words) {
             let name = edit.text();
             let kind = rules.group(owner).map_or("contest", |_| "candidate");
-            return Err(refusal(format!(
-                "`{name}` is or was the name of {kind} `{owner}`"
-            )));
+            let why = format!("`{name}` is or was the name of {kind} `{owner}`");
+            return Err(refusal(why));
         }
         if !matches!(edit.subject(), EditSubject::Unit(id) if roster.unit(id).is_none()) {
-            past_edits.push(
-                edit.apply(&mut rules, &mut roster, &past_edits)
-                    .map_err(refusal)?,
-            );
+            let applied = edit.apply(&mut rules, &mut roster, &past_edits);
+            past_edits.push(applied.map_err(refusal)?);
         }
     }
     ceremony::size::check_size(&rules)

@@ -55,10 +55,8 @@ impl Offer {
 impl EmbargoOptions {
     /// As [`Offer::for_night`]. A time for the first results is easily mistaken for an embargo, so it brings the offer too.
     pub(crate) fn offer_for(&self, night: Night) -> Offer {
-        let minimum = self
-            .first_results
-            .as_ref()
-            .map_or(Offer::None, |_| Offer::Optional);
+        let first_results = self.first_results.as_ref();
+        let minimum = first_results.map_or(Offer::None, |_| Offer::Optional);
         Offer::for_night(night).max(minimum)
     }
 
@@ -82,11 +80,9 @@ impl EmbargoOptions {
         opening: &Opening,
         dialogue: Option<Output>,
     ) -> Outcome<Rules> {
-        let flag_time = self
-            .first_results
-            .as_deref()
-            .map(|text| opening.parse_time(text));
-        let flag_time = flag_time
+        let flag_text = self.first_results.as_deref();
+        let flag_time = flag_text
+            .map(|text| opening.parse_time(text))
             .transpose()
             .map_err(|why| Failure::new(Exit::Usage, "cannot read --first-results").why(why))?;
         let mut time = flag_time.or_else(|| rules.first_results().cloned());
@@ -100,13 +96,8 @@ impl EmbargoOptions {
             rules = rules.with_first_results(time);
         }
         if self.embargo {
-            let no_time = || {
-                Failure::new(
-                    Exit::Usage,
-                    "an embargo needs the time at which the figures are expected",
-                )
-                .advise(TIME_ADVICE)
-            };
+            let what = "an embargo needs the time at which the figures are expected";
+            let no_time = || Failure::new(Exit::Usage, what).advise(TIME_ADVICE);
             return rules.with_embargo().ok_or_else(no_time);
         }
         Ok(if self.no_embargo {

@@ -127,10 +127,7 @@ fn with_second_url(
         "Si no se abre en 10 segundos",
     ];
     for (page, name) in pages.iter_mut().zip(names) {
-        let url_index = page
-            .facts
-            .iter()
-            .position(|(_, value)| value.contains("://"));
+        let url_index = page.facts.iter().position(|(_, it)| it.contains("://"));
         let index = url_index.map_or(0, |url_index| url_index + 1);
         page.facts.insert(index, (name.to_owned(), url.clone()));
     }
@@ -184,8 +181,6 @@ fn answers<const ANSWERS: usize>(title: &str, texts: [(&str, &str); ANSWERS]) ->
 }
 
 fn facts<const FACTS: usize>(facts: [(&str, &str); FACTS]) -> Vec<(String, String)> {
-    let facts = facts.into_iter();
-    facts
-        .map(|(name, value)| (name.to_owned(), value.to_owned()))
-        .collect()
+    let owned = facts.map(|(name, value)| (name.to_owned(), value.to_owned()));
+    owned.into()
 }

@@ -223,9 +223,8 @@ impl ListOptions {
         let (night, dialogue) = (self.night(output)?, (!self.yes).then_some(output));
         self.ballot.check(night)?;
         let contests = self.contests.as_deref();
-        let contests = contests
-            .map(|it| ContestFile::read(it, tab, warn))
-            .transpose()?;
+        let contests = contests.map(|it| ContestFile::read(it, tab, warn));
+        let contests = contests.transpose()?;
         let contests = contests.as_ref();
         let (reading, mut roster, (mut contest_list, sheets)) = self
             .precincts
@@ -314,10 +313,8 @@ impl ListOptions {
         let ballot = self.ballot.ballot(night, &names, defaults, dialogue)?;
         let is_question = import::is_question(&names) && !night.awards();
         // The text of a question may speak of seats, and a caucus has none.
-        let title = ballot
-            .title
-            .as_deref()
-            .filter(|_| !is_question && !night.awards());
+        let title = ballot.title.as_deref();
+        let title = title.filter(|_| !is_question && !night.awards());
         let mut winning = self.winning.merge(title, file_winning)?;
         if is_question {
             let name = ballot.title.as_deref().unwrap_or("Yes or no");
@@ -326,10 +323,8 @@ impl ListOptions {
                 "give --needs majority or --needs 2/3, or --needs none if it is only a poll";
             winning::complete(&mut winning, name, dialogue, remedy)?;
         }
-        Ok((
-            candidates::rules_of_count(night, &names, &ballot, winning, warn)?,
-            vec![delegates],
-        ))
+        let rules = candidates::rules_of_count(night, &names, &ballot, winning, warn)?;
+        Ok((rules, vec![delegates]))
     }
 
     fn candidates(&self, output: Output) -> Outcome<CandidateList> {

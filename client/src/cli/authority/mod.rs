@@ -227,10 +227,8 @@ impl NewElection {
         };
         let now = SystemClock::start().unix();
         let zone = self.calendar.local_zone();
-        let opens = self
-            .opens
-            .as_ref()
-            .map_or(Ok(now), |time| time.resolve(&zone))?;
+        let opens = self.opens.as_ref();
+        let opens = opens.map_or(Ok(now), |time| time.resolve(&zone))?;
         let plan = self.development_plan(opens)?;
         if let Some(time) = self.opens.as_ref().or(self.closes.as_ref()) {
             output.say(&hours_in_words(opens, plan.closes, &time.zone_or(&zone)));
@@ -270,9 +268,8 @@ impl NewElection {
             None => rules,
         };
         let opening = embargo::Opening::new(Some(opens), self.calendar.local_zone());
-        let rules = self
-            .embargo
-            .apply(self.safeguards.apply(rules), &opening, None)?;
+        let rules = self.safeguards.apply(rules);
+        let rules = self.embargo.apply(rules, &opening, None)?;
         let roster = match (&self.releases, &self.roster) {
             (Some(folder), _) => {
                 let places = Places::read(folder, &rules)
@@ -406,36 +403,26 @@ impl ShowElection {
     fn run(self, output: Output) -> Outcome {
         let election = amended::open(&self.remote)?;
         let latest = election.latest();
-        let edits = election.edits().iter().map(|it| it.words(latest.rules()));
-        let groups = latest.rules().groups().iter();
+        let (rules, fingerprint) = (latest.rules(), Fingerprint::of(*election.genesis()));
+        let edits = election.edits().iter().map(|it| it.words(rules));
+        let groups = rules.groups().iter().map(|group| group.id.as_str());
         let versions = election.versions().iter().map(|version| {
             let manifest = version.manifest();
-            let previous = manifest
-                .previous
-                .and_then(|hash| election.version_of(&hash));
+            let previous = manifest.previous.and_then(|it| election.version_of(&it));
             manifest_facts(manifest, previous.map(Version::manifest))
                 .with_any("leaf", version.leaf().map(merkle::LeafIndex::get))
         });
         let mut facts = Facts::default()
             .with("election", election.id().as_str())
             .with("kind", election.kind().to_string())
-            .with(
-                "fingerprint",
-                Fingerprint::of(*election.genesis()).to_string(),
-            )
-            .with("rules", latest.rules().title())
-            .with_any(
-                "telephone",
-                latest.rules().telephone().map(Telephone::as_str),
-            )
-            .with(
-                "groups",
-                groups.map(|group| group.id.as_str()).collect::<Vec<_>>(),
-            )
-            .with("candidates", contests::candidates(latest.rules()));
-        facts = contests::with_contests(facts, latest.rules(), latest.roster())
-            .with_any("embargo", embargo::in_words(latest.rules()))
-            .with("safeguards", latest.rules().has_safeguards())
+            .with("fingerprint", fingerprint.to_string())
+            .with("rules", rules.title())
+            .with_any("telephone", rules.telephone().map(Telephone::as_str))
+            .with("groups", groups.collect::<Vec<_>>())
+            .with("candidates", contests::candidates(rules));
+        facts = contests::with_contests(facts, rules, latest.roster())
+            .with_any("embargo", embargo::in_words(rules))
+            .with("safeguards", rules.has_safeguards())
             .with_any("amended", edits.collect::<Vec<_>>())
             .with("units", latest.roster().unit_count())
             .with_each("versions", versions.collect());

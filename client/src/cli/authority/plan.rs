@@ -119,9 +119,8 @@ impl PlanFile {
         let zone = zone.map_err(|why| invalid_plan(file, &format!("`time_zone`: {why}")))?;
         let text = value.as_str().map(str::to_owned);
         let text = text.or_else(|| value.as_datetime().map(ToString::to_string));
-        let time = text
-            .unwrap_or_else(|| value.to_string())
-            .parse::<WrittenTime>();
+        let text = text.unwrap_or_else(|| value.to_string());
+        let time = text.parse::<WrittenTime>();
         let time = time.map_err(|why| invalid_plan(file, &format!("`{field}`: {why}")))?;
         if zone.is_none() && time.needs_zone() {
             return Err(invalid_plan(file, &format!("`{field}` has no time zone"))

@@ -94,12 +94,9 @@ impl PromoteRehearsal {
         let live = ceremony::make_for(plan, &names, &mut SystemRandom, now)?;
         let reused_names = ceremony::carried_over(rehearsal.versions(), &live);
         if !reused_names.is_empty() {
-            let failure = Failure::new(
-                Exit::Usage,
-                "the live election would share names or keys with the rehearsal; nothing was written",
-            )
-            .advise("give other names with --election and --origin");
-            return Err(failure.why_each(reused_names));
+            let what = "the live election would share names or keys with the rehearsal; nothing was written";
+            let failure = Failure::new(Exit::Usage, what).why_each(reused_names);
+            return Err(failure.advise("give other names with --election and --origin"));
         }
         let written = ceremony::write(&live, &self.out, now)
             .or_fail(Exit::Failed, "the election was not written")
@@ -163,19 +160,12 @@ fn handout_list(live: &ceremony::Made) -> Vec<String> {
         ));
     }
     for (role, keys) in &live.people {
-        let names: Vec<&str> = keys
-            .iter()
-            .map(|key| key.verifier().name().as_str())
-            .collect();
-        let kind = match role {
-            Role::Authority => "keys of the authority, to offline machines",
-            Role::Admin
-            | Role::Observer
-            | Role::Operator
-            | Role::Publisher
-            | Role::Reader
-            | Role::Registrar
-            | Role::Reviewer => "keys",
+        let names = keys.iter().map(|key| key.verifier().name().as_str());
+        let names: Vec<&str> = names.collect();
+        let kind = if *role == Role::Authority {
+            "keys of the authority, to offline machines"
+        } else {
+            "keys"
         };
         lines.push(format!("{role}: {kind}: {}", names.join(", ")));
     }
@@ -187,14 +177,10 @@ fn nodes(folder: &Path, latest: &Version) -> Outcome<Vec<NodePlan>> {
     (1..)
         .zip(&latest.manifest().nodes)
         .map(|(ordinal, node)| {
-            let file = folder
-                .join("nodes")
-                .join(node.id.as_str())
-                .join("node.toml");
-            let addresses: Addresses = toml::from_str(&files::read_text(&file)?).or_fail(
-                Exit::Usage,
-                format!("`{}` has no addresses", file.display()),
-            )?;
+            let file = folder.join(format!("nodes/{}/node.toml", node.id));
+            let what = format!("`{}` has no addresses", file.display());
+            let addresses: Addresses =
+                toml::from_str(&files::read_text(&file)?).or_fail(Exit::Usage, what)?;
             let listeners = [addresses.api, addresses.peers, addresses.operations];
             NodePlan::numbered('n', ordinal, listeners.map(|listener| listener.listen))
                 .ok_or_else(|| Failure::new(Exit::Failed, "a node has no valid number"))

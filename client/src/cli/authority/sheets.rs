@@ -116,10 +116,7 @@ impl PrintSheets {
         roster: &'s Roster,
         units: &'s [Unit],
     ) -> Outcome<Vec<ReportingSheet<'s>>> {
-        let counties = self
-            .county
-            .iter()
-            .map(|name| publish::county_in(roster, name));
+        let counties = self.county.iter().map(|it| publish::county_in(roster, it));
         let counties = counties.collect::<Outcome<Vec<_>>>()?;
         self.check_selection(units, &counties)?;
         let is_all = counties.is_empty() && self.unit.is_empty() && self.blank.is_none();
@@ -142,10 +139,8 @@ impl PrintSheets {
     }
 
     fn check_selection(&self, units: &[Unit], counties: &[CountyId]) -> Outcome<()> {
-        let unknown_units = self
-            .unit
-            .iter()
-            .filter(|id| units.iter().all(|unit| unit.id != **id));
+        let is_unknown = |id: &&UnitId| units.iter().all(|unit| unit.id != **id);
+        let unknown_units = self.unit.iter().filter(is_unknown);
         let empty_counties = counties
             .iter()
             .filter(|id| units.iter().all(|unit| unit.county() != Some(id)));
@@ -164,10 +159,7 @@ impl PrintSheets {
 
 /// The kinds of sheets that the printed units have, or all kinds if only spares are printed.
 fn kinds_of_spares<'r>(rules: &'r Rules, sheets: &[ReportingSheet<'_>]) -> Vec<&'r Rules> {
-    let sheet_ids: BTreeSet<_> = sheets
-        .iter()
-        .filter_map(|sheet| sheet.unit?.sheet())
-        .collect();
+    let sheet_ids: BTreeSet<_> = sheets.iter().filter_map(|it| it.unit?.sheet()).collect();
     let kinds = rules
         .sheets()
         .filter(|(id, _)| sheet_ids.is_empty() || sheet_ids.contains(id));

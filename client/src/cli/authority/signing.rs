@@ -20,9 +20,8 @@ pub(crate) use sign::SignManifest;
 /// Checks that every signature so far is a valid one of the authority.
 fn check_signed(governing: &Manifest, input: &ManifestFile) -> Outcome<()> {
     for line in &input.signatures {
-        let key = governing
-            .keys_of(Role::Authority)
-            .find(|key| key.claims(line));
+        let mut keys = governing.keys_of(Role::Authority);
+        let key = keys.find(|key| key.claims(line));
         if !key.is_some_and(|key| key.verifies(&input.text, line)) {
             return Err(Failure::new(
                 Exit::Invalid,
@@ -44,8 +43,6 @@ fn signed_note(text: &str, signatures: Vec<SignatureLine>) -> Outcome<SignedNote
 }
 
 fn signer_names(note: &SignedNote) -> Vec<String> {
-    note.signatures()
-        .iter()
-        .map(|line| line.name.to_string())
-        .collect()
+    let signatures = note.signatures().iter();
+    signatures.map(|line| line.name.to_string()).collect()
 }

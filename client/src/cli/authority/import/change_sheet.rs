@@ -75,10 +75,8 @@ impl ListOptions {
         } else {
             self.candidates(output)?
         };
-        let (old, new) = (
-            Winning::of_method(old_rules.method()),
-            self.winning.merge(None, file_winning)?,
-        );
+        let old = Winning::of_method(old_rules.method());
+        let new = self.winning.merge(None, file_winning)?;
         let keeps_seats = new.seats.or(new.marks).is_none();
         let winning = Winning {
             needs: new.needs.or(old.needs),
@@ -108,10 +106,8 @@ impl ListOptions {
             for contest in &mut new_contests {
                 let old_contest = contests.iter().find(|it| it.id == contest.id);
                 if old_contest.is_none() && (!sheets.is_empty() || contest.is_local()) {
-                    return Err(list_required(&format!(
-                        "it is not known which precincts have `{}`",
-                        contest.name
-                    )));
+                    let why = format!("it is not known which precincts have `{}`", contest.name);
+                    return Err(list_required(&why));
                 }
                 contest.split_on = old_contest
                     .map(|it| it.split_on.clone())
@@ -131,12 +127,9 @@ impl ListOptions {
     /// What the table says about each contest's delegates. An option could not say which contest it means.
     pub(super) fn delegates_of(&self, contests: &[Contest]) -> Outcome<Vec<DelegateSettings>> {
         if self.delegates.flag_values() != DelegateSettings::default() {
-            let failure = Failure::new(
-                Exit::Usage,
-                "the options about delegates are for an election with one contest",
-            );
-            return Err(failure
-                .advise("write them into the table of contests, as columns of the same names"));
+            let what = "the options about delegates are for an election with one contest";
+            let advice = "write them into the table of contests, as columns of the same names";
+            return Err(Failure::new(Exit::Usage, what).advise(advice));
         }
         Ok(contests.iter().map(|it| it.delegates.clone()).collect())
     }
@@ -149,25 +142,16 @@ impl ListOptions {
     ) -> Outcome<()> {
         let remedy = "add a column `needs` with `majority` or `two thirds`, or with `none` if it is only a poll";
         let mut questions = contests.iter_mut().filter(|it| it.is_question());
-        questions.try_for_each(|it| {
-            winning::complete(
-                &mut it.winning,
-                &it.name,
-                (!self.yes).then_some(output),
-                remedy,
-            )
-        })
+        let dialogue = (!self.yes).then_some(output);
+        questions.try_for_each(|it| winning::complete(&mut it.winning, &it.name, dialogue, remedy))
     }
 }
 
 /// Leaves these contests on the sheets, in their order.
 fn retain_contests(sheets: &mut Sheets, contests: &[Contest]) {
     for contest_ids in sheets.values_mut() {
-        let remaining = contests
-            .iter()
-            .map(|it| it.id)
-            .filter(|id| contest_ids.contains(id));
-        *contest_ids = remaining.collect();
+        let ids = contests.iter().map(|it| it.id);
+        *contest_ids = ids.filter(|id| contest_ids.contains(id)).collect();
     }
 }
 

@@ -62,10 +62,8 @@ pub(super) fn apply(
         ));
     }
     for contest_rules in rules.parts() {
-        let mut districts = contest_rules
-            .delegation()
-            .into_iter()
-            .flat_map(|it| &it.districts);
+        let delegation = contest_rules.delegation();
+        let mut districts = delegation.into_iter().flat_map(|it| &it.districts);
         if districts.any(|(id, _)| !id.is_state()) {
             let part_roster = roster.part(&rules, contest_rules);
             let no_district: Vec<_> = part_roster
@@ -93,18 +91,12 @@ fn with_settings(
     let mut delegations: Vec<(Rules, Delegation)> = Vec::new();
     for (contest_rules, settings) in rules.parts().zip(settings) {
         let id = |contest_rules: &Rules| contest_rules.contest().map(|it| it.id);
-        let old_rule = old_rules.and_then(|it| {
-            it.parts()
-                .find(|other| id(other) == id(contest_rules))?
-                .delegation()
-        });
+        let is_same = |other: &&Rules| id(other) == id(contest_rules);
+        let old_rule = old_rules.and_then(|it| it.parts().find(is_same)?.delegation());
         let districts = Vec::from_iter(roster.districts_of(&rules, contest_rules));
-        let in_contest = |why: String| {
-            contest_rules
-                .contest()
-                .map(|it| format!("in `{}`, ", it.name))
-                .unwrap_or_default()
-                + &why
+        let in_contest = |why: String| match contest_rules.contest() {
+            Some(contest) => format!("in `{}`, {why}", contest.name),
+            None => why,
         };
         let rule = settings
             .delegation(old_rule, &districts)
@@ -115,10 +107,8 @@ fn with_settings(
         return Ok(rules);
     }
     let delegation_of = |contest_rules: &Rules| {
-        delegations
-            .iter()
-            .find(|(owner, _)| owner == contest_rules)
-            .map(|(_, it)| it.clone())
+        let found = delegations.iter().find(|(owner, _)| owner == contest_rules);
+        found.map(|(_, it)| it.clone())
     };
     let rules = rules.with_delegations(delegation_of)?;
     rules
@@ -146,11 +136,9 @@ pub(super) fn ask(rules: &Rules, roster: &Roster, output: Output) -> Outcome<Del
         for (index, prompt) in PROMPTS.into_iter().enumerate().take(question_count) {
             let with_answer = |input: &str| {
                 let mut cells = answers.each_ref().map(String::as_str);
-                cells
-                    .iter_mut()
-                    .skip(index)
-                    .take(1)
-                    .for_each(|it| *it = input);
+                if let Some(cell) = cells.get_mut(index) {
+                    *cell = input;
+                }
                 DelegateSettings::from_cells(cells)
             };
             let input = Input::<String>::new()
@@ -160,16 +148,12 @@ pub(super) fn ask(rules: &Rules, roster: &Roster, output: Output) -> Outcome<Del
                 .interact_text()
                 .or_fail(Exit::Interrupted, STOPPED)?;
             settings = with_answer(&input).unwrap_or_default();
-            answers
-                .iter_mut()
-                .skip(index)
-                .take(1)
-                .for_each(|it| it.clone_from(&input));
+            if let Some(answer) = answers.get_mut(index) {
+                *answer = input;
+            }
         }
-        let Some(rule) = build_rules(&settings)
-            .ok()
-            .and_then(|it| it.delegation().cloned())
-        else {
+        let new_rules = build_rules(&settings).ok();
+        let Some(rule) = new_rules.as_ref().and_then(Rules::delegation) else {
             return Ok(settings);
         };
         output.say(&rule.in_words());

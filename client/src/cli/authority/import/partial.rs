@@ -33,13 +33,9 @@ impl PartialOptions {
     ) -> Outcome<Rules> {
         let has_delegates =
             |it: &DelegateSettings| it.parts.as_ref().is_some_and(|it| it != "none");
-        let contests = rules
-            .parts()
-            .zip(settings)
-            .filter(|(_, it)| has_delegates(it));
-        let with_delegates: Vec<_> = contests
-            .map(|(contest, _)| contest.contest().cloned())
-            .collect();
+        let contests = rules.parts().zip(settings);
+        let contests = contests.filter(|(_, it)| has_delegates(it));
+        let with_delegates: Vec<_> = contests.map(|(it, _)| it.contest().cloned()).collect();
         let rules = if *self != Self::default() {
             return self.apply_flags(rules);
         } else if night == Night::Observers {
@@ -71,11 +67,9 @@ impl PartialOptions {
         let mut names = self.partial_contest.iter();
         if let Some(name) = names.find(|name| !rules.parts().any(|contest| is_named(contest, name)))
         {
-            let failure =
-                Failure::new(Exit::Usage, format!("the election has no contest `{name}`"));
-            return Err(
-                failure.advise("give a name from the table of contests, or --partial for all")
-            );
+            let what = format!("the election has no contest `{name}`");
+            let advice = "give a name from the table of contests, or --partial for all";
+            return Err(Failure::new(Exit::Usage, what).advise(advice));
         }
         Ok(rules.with_partial(|contest| {
             self.partial || self.partial_contest.iter().any(|it| is_named(contest, it))
@@ -101,9 +95,6 @@ fn ask(rules: Rules) -> Outcome<Rules> {
         .items_checked(contests.iter().map(|it| (&it.name, true)))
         .interact()
         .or_fail(Exit::Interrupted, STOPPED)?;
-    Ok(rules.with_partial(|contest| {
-        indices
-            .iter()
-            .any(|index| contests.get(*index) == contest.contest())
-    }))
+    let marked: Vec<_> = indices.iter().map(|index| contests.get(*index)).collect();
+    Ok(rules.with_partial(|contest| marked.contains(&contest.contest())))
 }

@@ -60,10 +60,9 @@ pub(super) fn offer_sheet(
         ));
         return Ok(false);
     }
+    let prompt = format!("The sheet `{sheet}` looks like a table of contests. Use it?");
     Confirm::new()
-        .with_prompt(format!(
-            "The sheet `{sheet}` looks like a table of contests. Use it?"
-        ))
+        .with_prompt(prompt)
         .default(true)
         .wait_for_newline(true)
         .interact()
@@ -120,10 +119,8 @@ pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster, is_ver
     }
     let lines = winning_rules(rules, roster);
     if !lines.is_empty() {
-        output.say(&format!(
-            "how each contest is won:\n  {}",
-            lines.join("\n  ")
-        ));
+        let lines = lines.join("\n  ");
+        output.say(&format!("how each contest is won:\n  {lines}"));
     }
     if rules.form().room().is_empty() && is_verbose {
         output.say("the sheet has no number of ballots, so no check can find a mistyped number");
@@ -133,18 +130,10 @@ pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster, is_ver
 
 /// Shows the title and the lines that chairs will fill in.
 fn show_sheet(output: Output, rules: &Rules) {
-    let room = rules
-        .form()
-        .room()
-        .iter()
-        .map(|column| column.name.as_str());
+    let room = rules.form().room().iter().map(|it| it.name.as_str());
     let groups = rules.groups().iter().map(|group| group.name.as_str());
-    let lines: Vec<&str> = room.chain(groups).collect();
-    output.say(&format!(
-        "the sheet of `{}` has: {}",
-        rules.title(),
-        lines.join("; ")
-    ));
+    let lines = room.chain(groups).collect::<Vec<_>>().join("; ");
+    output.say(&format!("the sheet of `{}` has: {lines}", rules.title()));
 }
 
 /// Shows the lines of each contest.
@@ -154,23 +143,11 @@ fn show_contests(output: Output, rules: &Rules) {
     let mut lines = vec![format!("the sheets of `{}` have:", rules.title())];
     lines.extend((!room.is_empty()).then(|| room.join("; ")));
     lines.extend(rules.parts().filter_map(|contest_rules| {
-        let groups = contest_rules
-            .groups()
-            .iter()
-            .map(|group| group.name.as_str());
-        let names: Vec<&str> = groups
-            .chain(
-                contest_rules
-                    .own_numbers()
-                    .iter()
-                    .map(|it| it.name.as_str()),
-            )
-            .collect();
-        Some(format!(
-            "{}: {}",
-            contest_rules.contest()?.name,
-            names.join("; ")
-        ))
+        let groups = contest_rules.groups().iter().map(|it| it.name.as_str());
+        let own_numbers = contest_rules.own_numbers().iter();
+        let names = groups.chain(own_numbers.map(|it| it.name.as_str()));
+        let names = names.collect::<Vec<_>>().join("; ");
+        Some(format!("{}: {names}", contest_rules.contest()?.name))
     }));
     output.say(&lines.join("\n  "));
 }
@@ -231,17 +208,11 @@ pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, n
         ));
     }
     if !list.sums.is_empty() {
-        let lines: Vec<String> = list
-            .sums
-            .iter()
-            .take(MAX_LISTED)
-            .map(sum_line_text)
-            .collect();
-        let more = list.sums.len().saturating_sub(MAX_LISTED);
-        let more = if more == 0 {
-            String::new()
-        } else {
-            format!(" and {more} more")
+        let listed = list.sums.iter().take(MAX_LISTED);
+        let lines: Vec<String> = listed.map(sum_line_text).collect();
+        let more = match list.sums.len().saturating_sub(MAX_LISTED) {
+            0 => String::new(),
+            more => format!(" and {more} more"),
         };
         output.say(&format!(
             "left out, because they are sums of other lines: {}{more}",

@@ -35,21 +35,14 @@ impl WinningOptions {
             warn(&warning);
         }
         let from_title = title.map(Winning::of_name).unwrap_or_default();
-        let merged = self
-            .flag_values()
-            .and(from_title)
-            .and_then(|it| it.and(from_file));
+        let merged = self.flag_values().and(from_title);
+        let merged = merged.and_then(|it| it.and(from_file));
         if let Ok(merged) = merged {
             seats_warning(title.map(|it| (it, merged)).into_iter())
                 .inspect(|warning| warn(warning));
         }
-        merged.map_err(|why| {
-            Failure::new(
-                Exit::Usage,
-                "options, title and candidates disagree about the contest",
-            )
-            .why(why)
-        })
+        let what = "options, title and candidates disagree about the contest";
+        merged.map_err(|why| Failure::new(Exit::Usage, what).why(why))
     }
 }
 

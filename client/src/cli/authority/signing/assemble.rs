@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use client_core::bundle;
 use client_core::disk::folder_of;
-use note::b64;
+use note::{SignatureLine, b64};
 use receipt::{Fingerprint, Manifest};
 
 use super::version_files::VersionFiles;
@@ -79,17 +79,13 @@ impl Assemble {
         for file in &self.notes {
             let input = read_manifest(file)?;
             let manifest = parse_manifest(&input.text, file)?;
-            match signed_texts
-                .iter_mut()
-                .find(|signed| signed.input.text == input.text)
-            {
+            let has_same_text = |it: &&mut SignedText| it.input.text == input.text;
+            match signed_texts.iter_mut().find(has_same_text) {
                 Some(signed) => {
                     for line in input.signatures {
                         let signatures = &mut signed.input.signatures;
-                        if !signatures
-                            .iter()
-                            .any(|other| other.name == line.name && other.id == line.id)
-                        {
+                        let is_same = |it: &SignatureLine| it.name == line.name && it.id == line.id;
+                        if !signatures.iter().any(is_same) {
                             signatures.push(line);
                         }
                     }
@@ -126,10 +122,8 @@ impl Assemble {
         if missing == 0 {
             versions.add(&note)?;
         }
-        let out = self
-            .out
-            .clone()
-            .unwrap_or_else(|| folder.join("manifest.note"));
+        let default_out = folder.join("manifest.note");
+        let out = self.out.clone().unwrap_or(default_out);
         files::write_new(&out, note.bytes())?;
         let hash = note.text_hash();
         let fingerprint = (manifest.version == 1).then(|| Fingerprint::of(hash).to_string());

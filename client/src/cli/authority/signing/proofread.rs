@@ -37,11 +37,8 @@ pub(super) fn screen_lines(
         ""
     };
     let names = rules.parts().map(|contest_rules| {
-        let names: Vec<&str> = contest_rules
-            .groups()
-            .iter()
-            .map(|it| it.name.as_str())
-            .collect();
+        let groups = contest_rules.groups().iter();
+        let names: Vec<&str> = groups.map(|it| it.name.as_str()).collect();
         match contest_rules.contest() {
             Some(contest) => format!("{}:\n  {}", contest.name, names.join("\n  ")),
             None => names.join("\n"),

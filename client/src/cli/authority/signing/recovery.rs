@@ -50,11 +50,8 @@ pub(super) fn changes(
         .iter()
         .filter_map(|it| Some(Leaf::parse_entry(it).ok()?.0.header()?.time));
     let zone = time_zone::from_folder(folder).unwrap_or(TimeZone::UTC);
-    lines.extend(
-        times
-            .max()
-            .map(|it| format!("the copy's newest entry was signed {}", in_words(it, &zone))),
-    );
+    let newest = times.max().map(|time| in_words(time, &zone));
+    lines.extend(newest.map(|time| format!("the copy's newest entry was signed {time}")));
     for person in next.keys.iter().filter(|it| !previous.keys.contains(it)) {
         let (role, name) = (person.role, person.key.name());
         lines.push(if restored.keys.contains(person) {

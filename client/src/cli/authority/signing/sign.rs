@@ -101,10 +101,8 @@ impl SignManifest {
             details.extend(proofread::json_lines(rules, roster));
         }
         if !self.yes && !output.ask("Sign this?")? {
-            return Err(output.declined(
-                "the manifest was not signed",
-                "repeat the command with --yes to sign without a question",
-            ));
+            let advice = "repeat the command with --yes to sign without a question";
+            return Err(output.declined("the manifest was not signed", advice));
         }
         let mut signatures = input.signatures;
         signatures.push(key.open(output)?.sign(&input.text));
@@ -155,12 +153,8 @@ fn check_key(governing: &Manifest, key: &VerifierKey, input: &ManifestFile) -> O
 }
 
 fn authority_names(manifest: &Manifest) -> String {
-    let names: Vec<&str> = manifest
-        .authority
-        .names
-        .iter()
-        .map(note::KeyName::as_str)
-        .collect();
+    let names = manifest.authority.names.iter();
+    let names: Vec<&str> = names.map(note::KeyName::as_str).collect();
     names.join(", ")
 }
 

@@ -23,12 +23,9 @@ impl VersionFiles {
         let mut merged = Bundle::default();
         let manifest_folders: BTreeSet<&Path> =
             manifests.iter().map(|file| folder_of(file)).collect();
-        let bundles = bundles.iter().map(PathBuf::as_path);
-        for (folder, is_bundle) in manifest_folders
-            .into_iter()
-            .map(|folder| (folder, false))
-            .chain(bundles.map(|folder| (folder, true)))
-        {
+        let folders = manifest_folders.into_iter().map(|folder| (folder, false));
+        let bundles = bundles.iter().map(|folder| (folder.as_path(), true));
+        for (folder, is_bundle) in folders.chain(bundles) {
             let contents = bundle::read_folder(folder).or_unreadable(folder)?;
             merged.files.extend(contents.files);
             if is_bundle {
@@ -90,10 +87,9 @@ impl VersionFiles {
     /// Adds a version, and removes any partly signed copy of it.
     pub(super) fn add(&mut self, note: &SignedNote) -> Outcome<()> {
         let hash = note.text_hash();
-        self.bundle
-            .manifests
-            .retain(|bundled| bundled.note.text_hash() != hash);
-        self.bundle.manifests.push(BundledManifest {
+        let manifests = &mut self.bundle.manifests;
+        manifests.retain(|bundled| bundled.note.text_hash() != hash);
+        manifests.push(BundledManifest {
             note: note.clone(),
             leaf: None,
             receipt: None,
@@ -116,10 +112,8 @@ impl VersionFiles {
     pub(super) fn into_bundle(mut self) -> Outcome<Bundle> {
         self.verify()?;
         // The folders may contain unsigned texts and other files, which do not belong in a bundle.
-        let named_hashes: Vec<Hash> = self
-            .bundle
-            .manifests
-            .iter()
+        let manifests = self.bundle.manifests.iter();
+        let named_hashes: Vec<Hash> = manifests
             .filter_map(|bundled| Leaf::parse(&bundled.note).ok()?.manifest().cloned())
             .flat_map(|manifest| manifest.named_files())
             .collect();
