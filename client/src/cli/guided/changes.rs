@@ -28,10 +28,8 @@ pub(super) fn read_changes(folder: &Folder) -> Outcome<Vec<(String, Leaf)>> {
         }
     }
     changes.sort_by_key(|(index, ..)| *index);
-    Ok(changes
-        .into_iter()
-        .map(|(_, name, leaf)| (name, leaf))
-        .collect())
+    let changes = changes.into_iter().map(|(_, name, leaf)| (name, leaf));
+    Ok(changes.collect())
 }
 
 /// The precincts that have got cards since the rehearsal was made.
@@ -59,11 +57,8 @@ pub(super) fn roster_and_rules(output: Output, folder: &Folder) -> Outcome<(Rost
             unit.name, unit.id
         ));
     }
-    let roster = Roster::new(
-        roster.counties().cloned(),
-        roster.units().chain(&added).cloned(),
-    );
-    let roster = roster.map_err(|why| {
+    let units = roster.units().chain(&added).cloned();
+    let roster = Roster::new(roster.counties().cloned(), units).map_err(|why| {
         Failure::new(Exit::Usage, "the rehearsal's roster cannot be used").why(why)
     })?;
     Ok((roster, rules.clone()))

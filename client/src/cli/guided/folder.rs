@@ -78,10 +78,8 @@ impl Folder {
     }
 
     pub(super) fn write_toml(&self, name: &str, value: &impl Serialize) -> Outcome<()> {
-        self.write(
-            name,
-            toml::to_string(value).or_unwritable(&self.path(name))?,
-        )
+        let text = toml::to_string(value).or_unwritable(&self.path(name))?;
+        self.write(name, text)
     }
 
     /// Removes a file or a folder, if it exists.
@@ -100,13 +98,9 @@ impl Folder {
 
     /// The names in an inner folder, sorted. There are none if it does not exist.
     pub(super) fn list(&self, name: &str) -> Vec<String> {
-        let entries = fs::read_dir(self.path(name))
-            .into_iter()
-            .flatten()
-            .flatten();
-        let mut names: Vec<String> = entries
-            .filter_map(|entry| entry.file_name().into_string().ok())
-            .collect();
+        let entries = fs::read_dir(self.path(name)).into_iter().flatten();
+        let names = entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
+        let mut names: Vec<String> = names.collect();
         names.sort();
         names
     }
@@ -131,10 +125,7 @@ impl Folder {
     ) -> Outcome<()> {
         let marker = format!("{DONE_FOLDER}/{step}");
         let hash = merkle::sha256(inputs.as_bytes()).to_hex();
-        if self
-            .read(&marker)
-            .is_ok_and(|saved_hash| saved_hash == hash)
-        {
+        if self.read(&marker).is_ok_and(|saved| saved == hash) {
             return Ok(());
         }
         self.mark_undone(step)?;

@@ -26,16 +26,12 @@ pub(super) fn cards_and_guides(
 ) -> Outcome<()> {
     output.say("drawing the cards and guides");
     files::make_folder(&folder.path("print"))?;
+    let cards = Step::new("key cards").operand(folder.path(keys));
+    let volunteers_guide = Step::new("election guide volunteers");
     for (step, file) in [
-        (
-            Step::new("key cards").operand(folder.path(keys)),
-            CHAIRS_CARDS,
-        ),
+        (cards, CHAIRS_CARDS),
         (Step::new("election guide chairs"), "print/guide-chairs.pdf"),
-        (
-            Step::new("election guide volunteers"),
-            "print/guide-volunteers.pdf",
-        ),
+        (volunteers_guide, "print/guide-volunteers.pdf"),
     ] {
         folder.remove(file)?;
         step.option("--bundle", folder.path("bundle"))

@@ -79,13 +79,11 @@ impl Step {
     /// Runs it, and shows its messages too.
     pub(super) fn run_verbose(self, output: Output) -> Outcome<()> {
         let failure_text = self.failure_text();
-        let exit = dispatch(
-            self.parse()?,
-            Output {
-                is_step: true,
-                ..output
-            },
-        )?;
+        let step_output = Output {
+            is_step: true,
+            ..output
+        };
+        let exit = dispatch(self.parse()?, step_output)?;
         if exit == Exit::Done {
             Ok(())
         } else {

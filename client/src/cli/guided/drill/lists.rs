@@ -56,9 +56,8 @@ pub(super) fn read_sheets(
         warn(&format!("`{}`: {problem}", file.display()));
     }
     if sheets.is_empty() {
-        return Err(unusable(
-            "it has no figures of this election's precincts".to_owned(),
-        ));
+        let why = "it has no figures of this election's precincts";
+        return Err(unusable(why.to_owned()));
     }
     Ok(sheets)
 }

@@ -85,11 +85,10 @@ impl PlanDrill {
                 phone: "515 555 0199".to_owned(),
             }],
         };
-        let drill = on_network(log::read(
-            output,
-            &log::node_source(&self.remote, &self.reader),
-            |log| self.write(output, log, &players),
-        ));
+        let nodes = log::node_source(&self.remote, &self.reader);
+        let drill = on_network(log::read(output, &nodes, |log| {
+            self.write(output, log, &players)
+        }));
         show(output, &drill.inspect_err(|_| target.clear())?)
     }
 
@@ -121,14 +120,11 @@ impl PlanDrill {
             .or_fail(Exit::Usage, "the drill has too few precincts")
             .advise("lower --faults, --calls or --photographs")?;
         Folder::at(&self.out).create()?;
+        let size = log.view.tree_size().or_fail(Exit::Failed, UNREADABLE)?;
         let saved = SavedPlan {
             format: PlanFormat::V1,
             fingerprint: Fingerprint::of(*log.election.genesis()).to_string(),
-            leaves: log
-                .view
-                .tree_size()
-                .or_fail(Exit::Failed, UNREADABLE)?
-                .get(),
+            leaves: size.get(),
             chairs: std::path::absolute(&self.chairs).or_unreadable(&self.chairs)?,
             paper: self.paper.into(),
             outage: !self.no_outage,
@@ -179,14 +175,10 @@ fn show(output: Output, drill: &Drill) -> Outcome {
         units,
     } = &drill.saved.plan;
     let count = |matches: fn(&UnitPlan) -> bool| units.iter().filter(|it| matches(it)).count();
-    let (faults, calls) = (
-        count(|it| it.mistake.is_some()),
-        count(|it| it.channel == Channel::Call),
-    );
-    let (photographs, players) = (
-        count(|it| it.photograph.is_some()),
-        count(|it| it.player.is_some()),
-    );
+    let faults = count(|it| it.mistake.is_some());
+    let calls = count(|it| it.channel == Channel::Call);
+    let photographs = count(|it| it.photograph.is_some());
+    let players = count(|it| it.player.is_some());
     let value = json!({
         "folder": drill.folder.display().to_string(),
         "seed": seed,

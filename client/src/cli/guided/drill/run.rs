@@ -114,9 +114,8 @@ impl RunDrill {
         let units = RunUnits::choose(&log.view, chairs, journal, planned)
             .or_fail(Exit::Failed, UNREADABLE)?;
         if units.keys.is_empty() {
-            return Err(outdated_plan(
-                "all its precincts have reports, other cards or another drill",
-            ));
+            let why = "all its precincts have reports, other cards or another drill";
+            return Err(outdated_plan(why));
         }
         if !units.left_out.is_empty() {
             warn(&format!(
@@ -154,9 +153,8 @@ impl RunDrill {
         let chairs = self.connect_chairs(drill, election, units)?;
         let writer = &drill.continue_journal(chairs.clock)?;
         if journal.0.is_empty() {
-            writer.write(Event::Start {
-                left_out: units.left_out.clone(),
-            })?;
+            let left_out = units.left_out.clone();
+            writer.write(Event::Start { left_out })?;
         }
         // The keys may be on a disk that cannot be written.
         if let Err(error) = mark_played(self.keys_folder(drill), units.keys.keys()) {
@@ -212,13 +210,8 @@ impl RunDrill {
 /// Fails if the plan no longer fits the log.
 fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
     let rules = required(log.view.rules())?;
-    if !drill
-        .saved
-        .plan
-        .units
-        .iter()
-        .all(|it| it.paper.lists_cells_of(rules.of_unit(&it.unit)))
-    {
+    let mut units = drill.saved.plan.units.iter();
+    if !units.all(|it| it.paper.lists_cells_of(rules.of_unit(&it.unit))) {
         return Err(outdated_plan("a candidate was added since it was made"));
     }
     let receipts = check_receipts(&log.view, log.election, &drill.notes()?)
@@ -228,25 +221,16 @@ fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
             "the log has none of the reports that it has sent; the rehearsal may have been reset",
         ));
     }
-    if log
-        .view
-        .closed()
-        .or_fail(Exit::Failed, UNREADABLE)?
-        .is_some()
-    {
+    let closed = log.view.closed().or_fail(Exit::Failed, UNREADABLE)?;
+    if closed.is_some() {
         warn("this rehearsal was closed, so all reports will be marked as late");
     }
+    let gate = || log.view.gate(&Scope::All).or_fail(Exit::Failed, UNREADABLE);
     if log.view.is_embargoed().or_fail(Exit::Failed, UNREADABLE)? {
         warn(
             "the figures are under embargo; the score checks the totals once two publishers have ended it",
         );
-    } else if log
-        .view
-        .gate(&Scope::All)
-        .or_fail(Exit::Failed, UNREADABLE)?
-        .release
-        != Release::Released
-    {
+    } else if gate()?.release != Release::Released {
         warn(
             "results are not published; let two publishers choose \"Show results\", or the score cannot check all totals",
         );

@@ -47,10 +47,8 @@ const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 impl ScoreDrill {
     pub(in crate::cli::guided) fn run(self, output: Output) -> Outcome {
-        let drill = &open_drill(
-            &self.folder,
-            log::expect_rehearsal(&self.source.remote.trust)?,
-        )?;
+        let fingerprint = log::expect_rehearsal(&self.source.remote.trust)?;
+        let drill = &open_drill(&self.folder, fingerprint)?;
         let journal = drill.journal()?;
         if journal.0.is_empty() {
             return Err(Failure::new(Exit::Failed, "the drill has not begun")
@@ -89,10 +87,8 @@ impl ScoreDrill {
             all_contests: true,
             ..v1::GetExportRequest::default()
         };
-        let connections = self
-            .source
-            .reader
-            .connect(output, &self.source.remote.network)?;
+        let LogSource { reader, remote, .. } = &self.source;
+        let connections = reader.connect(output, &remote.network)?;
         match download_all(&connections, request).await {
             Err(failure) if failure.exit == Exit::Refused => Err(failure),
             other => other.advise("the nodes must run: on a laptop, continue `tally rehearse` first; otherwise see `tally status`"),
@@ -132,11 +128,8 @@ fn score_log(
     evidence: &Evidence,
     log: &VerifiedLog<'_>,
 ) -> Outcome<Option<(Score, Records)>> {
-    let size = log
-        .view
-        .tree_size()
-        .or_fail(Exit::Failed, UNREADABLE)?
-        .get();
+    let size = log.view.tree_size().or_fail(Exit::Failed, UNREADABLE)?;
+    let size = size.get();
     let mut records = required(read_records(&log.view))?;
     let totals = match evidence.exports.first() {
         None => None,

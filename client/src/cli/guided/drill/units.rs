@@ -43,17 +43,14 @@ impl UnitOptions {
         roster: &Roster,
         playable: &TelephoneCodes,
     ) -> Outcome<Vec<(Unit, Worksheet)>> {
-        let true_sheets = self
-            .sheets
-            .as_ref()
+        let true_sheets = self.sheets.as_ref();
+        let true_sheets = true_sheets
             .map(|file| lists::read_sheets(file, rules, roster))
             .transpose()?;
         let mut units = self.selected_units(roster)?;
-        units.retain(|unit| {
-            true_sheets
-                .as_ref()
-                .is_none_or(|true_sheets| true_sheets.contains_key(&unit.id))
-        });
+        if let Some(true_sheets) = &true_sheets {
+            units.retain(|unit| true_sheets.contains_key(&unit.id));
+        }
         let (part, whole) = self.share.unwrap_or((1, 1));
         let max_units = (units.len() * part).div_ceil(whole);
         units.retain(|unit| playable.contains_key(&unit.id));
@@ -79,24 +76,15 @@ impl UnitOptions {
     }
 
     fn selected_units(&self, roster: &Roster) -> Outcome<Vec<Unit>> {
-        let counties = self
-            .county
-            .iter()
-            .map(|name| county_in(roster, name))
-            .collect::<Outcome<Vec<_>>>()?;
+        let counties = self.county.iter().map(|name| county_in(roster, name));
+        let counties = counties.collect::<Outcome<Vec<_>>>()?;
         if let Some(unknown) = counties.iter().find(|id| roster.county(id).is_none()) {
-            return Err(Failure::unknown(
-                "county",
-                unknown,
-                roster.counties().map(|county| &county.id),
-            ));
+            let choices = roster.counties().map(|county| &county.id);
+            return Err(Failure::unknown("county", unknown, choices));
         }
-        let except = self
-            .except
-            .as_ref()
-            .map(|file| lists::read_precincts(file, roster))
-            .transpose()?
-            .unwrap_or_default();
+        let except = self.except.as_ref();
+        let except = except.map(|file| lists::read_precincts(file, roster));
+        let except = except.transpose()?.unwrap_or_default();
         let units = roster.precincts().filter(|unit| !except.contains(&unit.id));
         let units = units.filter(|unit| {
             counties.is_empty() || counties.iter().any(|id| id.as_str() == unit.kind.area())
@@ -107,11 +95,8 @@ impl UnitOptions {
 
 fn warn_of_errors(rules: &Rules, sheets: &[(Unit, Worksheet)]) {
     let errors = sheets.iter().filter_map(|(unit, sheet)| {
-        Some(format!(
-            "{} ({})",
-            unit.id,
-            first_error(unit, rules, sheet)?.code
-        ))
+        let error = first_error(unit, rules, sheet)?;
+        Some(format!("{} ({})", unit.id, error.code))
     });
     let errors: Vec<String> = errors.collect();
     if !errors.is_empty() {

@@ -42,13 +42,11 @@ impl Watch<'_> {
             let failed = view.nodes.iter().filter(|(_, status)| status.is_err());
             let unreachable: Vec<String> = failed.map(|(address, _)| address.to_string()).collect();
             let leader = view.leader().ok().map(|leader| leader.address.to_string());
-            let (now, event) = (
-                self.writer.now(),
-                Event::Nodes {
-                    leader,
-                    unreachable: unreachable.clone(),
-                },
-            );
+            let now = self.writer.now();
+            let event = Event::Nodes {
+                leader,
+                unreachable: unreachable.clone(),
+            };
             if let Some(cue) = self.cue(&unreachable, last_poll..now).await {
                 self.announce(&cue);
             }
@@ -65,11 +63,8 @@ impl Watch<'_> {
 
     /// What the drill's leader must do within this time.
     async fn cue(&self, unreachable: &[String], time: std::ops::Range<Duration>) -> Option<String> {
-        let (off_time, on_time) = self
-            .drill
-            .saved
-            .outage
-            .then(|| self.drill.saved.plan.outage())?;
+        let saved = &self.drill.saved;
+        let (off_time, on_time) = saved.outage.then(|| saved.plan.outage())?;
         if time.contains(&off_time) {
             let view = &View::tested(self.chairs.client.connections()).await;
             return Some(match (view.leader(), restartable(view)) {
@@ -123,11 +118,9 @@ impl Watch<'_> {
             });
             parts.push(format!("open at the desks: {}", counts.join(", ")));
         }
-        parts.extend(
-            unreachable
-                .iter()
-                .map(|node| format!("{node} does not respond")),
-        );
+        for node in unreachable {
+            parts.push(format!("{node} does not respond"));
+        }
         parts.join("; ")
     }
 }

@@ -15,10 +15,9 @@ impl Rehearsal {
         output.say("waiting for the nodes");
         self.folder.run_once(START_STEP, "", || {
             cluster.wait_for_view(|view| view.responding().count() == view.nodes.len())?;
-            let key = self.folder.path("keys/admin/admin-1.key");
             cluster
                 .step("cluster init")
-                .option("--key", key)
+                .option("--key", self.key_file("admin", 1))
                 .run(output)?;
             cluster.wait_until_healthy()?;
             staff::activate(output, self)?;
@@ -27,14 +26,8 @@ impl Rehearsal {
         self.print(output, pages)?;
         let problems = cluster.wait_until_healthy()?;
         // Only the log knows whether the roster has changed, so every start draws the sheets.
-        print::sheets(
-            output,
-            &self.folder,
-            Some(&cluster),
-            self.read_key().as_deref(),
-            pages,
-            self.saved.paper,
-        )?;
+        let (folder, key, paper) = (&self.folder, self.read_key(), self.saved.paper);
+        print::sheets(output, folder, Some(&cluster), key.as_deref(), pages, paper)?;
         Ok(problems)
     }
 

@@ -119,10 +119,8 @@ impl Rehearse {
         old_rules: Option<&Rules>,
     ) -> Outcome<ImportResult> {
         let (mut options, mut imported) = if let Some(list) = self.list_file() {
-            (
-                self.list.clone(),
-                self.list.read(list, Defaults::Recommended, output)?,
-            )
+            let imported = self.list.read(list, Defaults::Recommended, output)?;
+            (self.list.clone(), imported)
         } else {
             let options = self.list.or_sample();
             let imported = read_sample(&options, output)?;

@@ -29,10 +29,6 @@ impl Rehearsal {
         user_unit: &UnitId,
     ) -> Outcome<()> {
         let (cluster, folder) = (self.cluster(), Folder::at(self.folder.path(DRILL_FOLDER)));
-        let key = |role: &str, number: u8| {
-            self.folder
-                .path(&format!("keys/{role}/{role}-{number}.key"))
-        };
         if folder.has(PLAN) {
             output.say("continuing the earlier drill; --reset begins a new one");
         } else {
@@ -43,7 +39,7 @@ impl Rehearsal {
             folder.run_once("publish", "", || {
                 cluster
                     .step("publish --all --yes --reason drill")
-                    .options("--key", [key("publisher", 1), key("publisher", 2)])
+                    .options("--key", [1, 2].map(|it| self.key_file("publisher", it)))
                     .option("--outbox", self.folder.path(super::staff::OUTBOX))
                     .run(output)
             })?;
@@ -51,35 +47,29 @@ impl Rehearsal {
         if !folder.has(CHAIRS_LIST) {
             return Ok(());
         }
+        let end = open_drill(folder.root(), cluster.fingerprint)?.caucuses_end()?;
         cluster
             .step("headquarters chairs --yes --time-zone UTC")
             .operand(folder.path(CHAIRS_LIST))
-            .option(
-                "--ends",
-                open_drill(folder.root(), cluster.fingerprint)?.caucuses_end()?,
-            )
-            .option("--key", key("registrar", 1))
+            .option("--ends", end)
+            .option("--key", self.key_file("registrar", 1))
             .run(output)
     }
 
     /// One person must manage the work, so even a long list gets one mistake of each kind, one call and one photograph.
     fn plan_drill(&self, output: Output, minutes: u16, user_unit: &UnitId) -> Outcome<()> {
         let cluster = self.cluster();
-        let results = on_network(async {
-            results::fetch(
-                &cluster.network()?.connect()?,
-                proto::v1::GetResultsRequest {
-                    all_contests: true,
-                    ..Default::default()
-                },
-            )
-            .await
-        })?;
+        let request = proto::v1::GetResultsRequest {
+            all_contests: true,
+            ..Default::default()
+        };
+        let results =
+            on_network(async { results::fetch(&cluster.network()?.connect()?, request).await })?;
         let unreported =
             usize::try_from(results::progress(&results).not_reported).unwrap_or(usize::MAX);
-        let Amounts {
-            calls, photographs, ..
-        } = Amounts::usual(unreported);
+        let usual = Amounts::usual(unreported);
+        let faults = (unreported / 2).min(Mistake::ALL.len());
+        let photographs = usual.photographs.min(drill_client::can_photograph().into());
         self.folder.remove(DRILL_FOLDER)?;
         self.folder.write(EXCLUDED_FILE, user_unit.as_str())?;
         cluster
@@ -89,17 +79,9 @@ impl Rehearsal {
             .option("--out", self.folder.path(DRILL_FOLDER))
             .option("--except", self.folder.path(EXCLUDED_FILE))
             .option("--minutes", minutes.to_string())
-            .option(
-                "--faults",
-                (unreported / 2).min(Mistake::ALL.len()).to_string(),
-            )
-            .option("--calls", calls.min(1).to_string())
-            .option(
-                "--photographs",
-                photographs
-                    .min(drill_client::can_photograph().into())
-                    .to_string(),
-            )
+            .option("--faults", faults.to_string())
+            .option("--calls", usual.calls.min(1).to_string())
+            .option("--photographs", photographs.to_string())
             .option("--paper", pdf::Paper::from(self.saved.paper).name())
             .run(output)
     }

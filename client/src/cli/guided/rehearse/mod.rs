@@ -103,13 +103,9 @@ impl Rehearse {
             self.expect_same_election(output, &rehearsal)?;
         }
         self.prepare(output, &mut rehearsal)?;
+        let minutes = self.minutes;
         let (mode, option) = if self.drill {
-            (
-                Mode::Drill {
-                    minutes: self.minutes,
-                },
-                " --drill",
-            )
+            (Mode::Drill { minutes }, " --drill")
         } else {
             (Mode::ByHand, "")
         };

@@ -51,10 +51,8 @@ pub(super) fn expect_none_running(folder: &Folder) -> Outcome<()> {
     let pids = folder.list("nodes").into_iter().filter_map(|id| {
         let log = File::open(folder.path(&format!("nodes/{id}/log"))).ok()?;
         let is_locked = matches!(log.try_lock(), Err(std::fs::TryLockError::WouldBlock));
-        folder
-            .read(&format!("nodes/{id}/pid"))
-            .ok()
-            .filter(|_| is_locked)
+        let pid = folder.read(&format!("nodes/{id}/pid"));
+        pid.ok().filter(|_| is_locked)
     });
     let pids: Vec<String> = pids.collect();
     if pids.is_empty() {
@@ -86,9 +84,7 @@ struct Node {
 impl Nodes {
     pub(super) fn start(program: &Path, rehearsal: &Rehearsal, command: String) -> Outcome<Self> {
         let plans = rehearsal.saved.ports.nodes();
-        let running = plans
-            .iter()
-            .map(|plan| Node::start(program, rehearsal, plan));
+        let running = plans.iter().map(|it| Node::start(program, rehearsal, it));
         Ok(Self {
             running: running.collect::<Outcome<_>>()?,
             command,
@@ -98,10 +94,8 @@ impl Nodes {
     /// Reports each node that ends, and returns when none is left.
     pub(super) async fn watch(&mut self) -> Failure {
         while !self.running.is_empty() {
-            let waits = self
-                .running
-                .iter_mut()
-                .map(|node| Box::pin(node.process.wait()));
+            let nodes = self.running.iter_mut();
+            let waits = nodes.map(|node| Box::pin(node.process.wait()));
             let (status, index, _) = select_all(waits).await;
             let node = self.running.remove(index);
             let impact = if self.running.len() > 1 {
@@ -140,6 +134,7 @@ impl Node {
         let log = File::create(&path).or_unwritable(&path)?;
         // The node inherits the lock with the file.
         let _ = log.try_lock();
+        let what = format!("cannot start `{}`", program.display());
         let process = Command::new(program)
             .arg("--config")
             .arg(folder.path("node.toml"))
@@ -148,10 +143,7 @@ impl Node {
             .stderr(log)
             .kill_on_drop(true)
             .spawn()
-            .or_fail(
-                Exit::Failed,
-                format!("cannot start `{}`", program.display()),
-            )?;
+            .or_fail(Exit::Failed, what)?;
         if let Some(pid) = process.id() {
             folder.write("pid", pid.to_string())?;
         }
@@ -163,17 +155,12 @@ impl Node {
     }
 
     async fn stop(&mut self) {
-        let pid = self
-            .process
-            .id()
-            .and_then(|id| Pid::from_raw(id.try_into().ok()?));
-        if let Some(pid) = pid {
+        let id = self.process.id();
+        if let Some(pid) = id.and_then(|id| Pid::from_raw(id.try_into().ok()?)) {
             let _ = kill_process(pid, Signal::TERM);
         }
-        if tokio::time::timeout(STOP_TIMEOUT, self.process.wait())
-            .await
-            .is_err()
-        {
+        let ended = tokio::time::timeout(STOP_TIMEOUT, self.process.wait()).await;
+        if ended.is_err() {
             let _ = self.process.kill().await;
         }
     }

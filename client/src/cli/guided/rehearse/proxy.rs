@@ -80,10 +80,8 @@ impl Proxy {
     }
 
     pub(super) fn addresses_on_cards(&self) -> CardAddresses {
-        let [first, second] = self
-            .ports
-            .proxy_addresses()
-            .map(|it| format!("http://{}", self.public(it)));
+        let addresses = self.ports.proxy_addresses();
+        let [first, second] = addresses.map(|it| format!("http://{}", self.public(it)));
         CardAddresses {
             first,
             second: Some(second),

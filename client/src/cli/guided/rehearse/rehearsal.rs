@@ -83,10 +83,16 @@ impl Rehearsal {
         format!("tally rehearse {}", shell::path(self.folder.root()))
     }
 
+    /// The file of a person's key, such as that of the first `publisher`.
+    pub(super) fn key_file(&self, role: &str, number: u8) -> PathBuf {
+        let name = format!("keys/{role}/{role}-{number}.key");
+        self.folder.path(&name)
+    }
+
     /// The reader's key, if the election has an embargo.
     pub(super) fn read_key(&self) -> Option<PathBuf> {
         let embargo = self.election.latest().rules().embargo();
-        embargo.map(|_| self.folder.path("keys/reader/reader-1.key"))
+        embargo.map(|_| self.key_file("reader", 1))
     }
 
     pub(super) fn cluster(&self) -> Cluster {

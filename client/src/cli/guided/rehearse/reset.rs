@@ -22,11 +22,7 @@ pub(super) fn empty_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()
     folder.mark_undone(START_STEP)?;
     for file in folder.list("outbox") {
         let name = file.strip_suffix(".note");
-        if !saved
-            .kept_acts
-            .iter()
-            .any(|kept| Some(kept.as_str()) == name)
-        {
+        if !saved.kept_acts.iter().any(|it| Some(it.as_str()) == name) {
             folder.remove(&format!("outbox/{file}"))?;
         }
     }
@@ -49,10 +45,8 @@ pub(super) fn send_kept_acts(output: Output, rehearsal: &Rehearsal) -> Outcome<(
     output.say("keeping amendments, added precincts and replacement cards");
     for name in &rehearsal.saved.kept_acts {
         let step = rehearsal.cluster().step("outbox send --yes").operand(name);
-        match step
-            .option("--outbox", rehearsal.folder.path("outbox"))
-            .run(output)
-        {
+        let step = step.option("--outbox", rehearsal.folder.path("outbox"));
+        match step.run(output) {
             Err(failure) if failure.exit == Exit::Refused => {
                 warn(&format!(
                     "the nodes refused `{name}`; `tally outbox list` says why"

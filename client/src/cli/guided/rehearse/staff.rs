@@ -40,11 +40,7 @@ pub(super) fn cards(rehearsal: &Rehearsal) -> Outcome<Vec<Card>> {
 /// Lets the cards' holders sign in and sign.
 pub(super) fn activate(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
     let cluster = rehearsal.cluster();
-    let key = |number: u8| {
-        rehearsal
-            .folder
-            .path(&format!("keys/registrar/registrar-{number}.key"))
-    };
+    let key = |number| rehearsal.key_file("registrar", number);
     let registrar = Passphrases::default().signer(output, &key(1))?;
     on_network(async {
         let message = "headquarters' cards do not work";
@@ -55,10 +51,8 @@ pub(super) fn activate(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
         })?;
         let lists = notes_with_keys(&rehearsal.election, &cards(rehearsal)?, time, &registrar);
         for list in lists.or_fail(Exit::Failed, message)? {
-            desks
-                .ask(None, &list)
-                .await
-                .map_err(|error| desk_failure(message, &error))?;
+            let answer = desks.ask(None, &list).await;
+            answer.map_err(|error| desk_failure(message, &error))?;
         }
         Ok(())
     })?;

@@ -63,10 +63,8 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: M
     let reissued = changes::units_with_later_cards(&rehearsal.folder)?;
     let unit = user_unit(rehearsal)?;
     let link = |extension: &str| {
-        let file = rehearsal
-            .folder
-            .path(&format!("chairs/{}.{extension}", unit.id));
-        let key = Passphrases::default().signer(output, &file);
+        let name = format!("chairs/{}.{extension}", unit.id);
+        let key = Passphrases::default().signer(output, &rehearsal.folder.path(&name));
         key.map(|key| chair::page_of(&pages, &key, fingerprint))
     };
     let welcome = Welcome {
@@ -139,10 +137,8 @@ impl Welcome {
     }
 
     fn desks(&self) -> String {
-        let desks = self
-            .headquarters
-            .iter()
-            .map(|desk| format!("   {:<13} {}", desk.name, desk.link));
+        let desks = self.headquarters.iter();
+        let desks = desks.map(|desk| format!("   {:<13} {}", desk.name, desk.link));
         desks.collect::<Vec<_>>().join("\n")
     }
 

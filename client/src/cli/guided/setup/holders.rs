@@ -43,15 +43,13 @@ impl SetupRun<'_> {
         for holder in self.keyless_holders() {
             let (dir, label) = (self.folder_of(holder), self.label(holder));
             dir.write_toml(LABEL_FILE, &label)?;
-            dir.write(
-                "README.txt",
-                format!(
-                    include_str!("holder.txt"),
-                    name = holder.name,
-                    id = holder.id,
-                    election = label.election
-                ),
-            )?;
+            let readme = format!(
+                include_str!("holder.txt"),
+                name = holder.name,
+                id = holder.id,
+                election = label.election
+            );
+            dir.write("README.txt", readme)?;
             if self.confirm_presence(holder, "to choose a passphrase")? {
                 for (role, key) in label.make_keys(self.options, self.output, &dir)? {
                     self.folder
@@ -75,20 +73,16 @@ impl SetupRun<'_> {
     /// Under an embargo: the line of the key with which the backup service reads. It makes the key once.
     fn reader_line(&self) -> Outcome<Option<String>> {
         const PUBLIC: &str = "public/backup-reader.pub";
-        if wrong_file::rules(&self.folder.path("rules.txt"))?
-            .embargo()
-            .is_none()
-        {
+        let rules = wrong_file::rules(&self.folder.path("rules.txt"))?;
+        if rules.embargo().is_none() {
             return Ok(None);
         }
         if !self.folder.has(PUBLIC) {
             let key = new_key(&format!("{}/hq/backup-reader", self.answers.election))?;
             let public = format!("{}\n", key.verifier());
             self.folder.remove(READ_KEY)?;
-            secrets::write_new(
-                &self.folder.path(READ_KEY),
-                &SecretKey::Signer(key).to_plain(),
-            )?;
+            let secret = SecretKey::Signer(key).to_plain();
+            secrets::write_new(&self.folder.path(READ_KEY), &secret)?;
             self.folder.write(PUBLIC, public)?;
             self.output.say(&format!(
                 "{} is not encrypted and reads all figures under the embargo; it is for the backup service",
@@ -104,21 +98,16 @@ impl SetupRun<'_> {
             format!("  {}", self.command()),
         ];
         for Holder { name, id, .. } in absent {
+            let folder = self.folder.quoted(&format!("holders/{id}"));
             instructions.extend([
-                format!(
-                    "Or send {name} the folder {}. On that computer:",
-                    self.folder.quoted(&format!("holders/{id}"))
-                ),
+                format!("Or send {name} the folder {folder}. On that computer:"),
                 format!("  tally election setup {id}"),
             ]);
         }
         instructions.extend(self.hand_in_instructions());
+        let (count, total) = (absent.len(), self.answers.holders.len());
         NextStep {
-            state: vec![format!(
-                "{} of {} key holders have no keys yet.",
-                absent.len(),
-                self.answers.holders.len()
-            )],
+            state: vec![format!("{count} of {total} key holders have no keys yet.")],
             stage: Stage::HolderKeys,
             who: names(absent, " and "),
             location: HERE_OR_THEIR_OWN.to_owned(),
@@ -175,10 +164,7 @@ impl SetupRun<'_> {
             ))
         })?;
         let file = public_file(holder, role);
-        if self
-            .public_key(holder, role)
-            .is_ok_and(|known| known != *key)
-        {
+        if self.public_key(holder, role).is_ok_and(|it| it != *key) {
             return Err(Failure::new(
                 Exit::Usage,
                 format!("{} has other keys already", holder.name),
@@ -204,12 +190,8 @@ impl SetupRun<'_> {
         purpose: &str,
     ) -> Outcome<Option<PresentKey>> {
         let public = self.public_key(holder, role)?;
-        let folders = self
-            .options
-            .keys
-            .iter()
-            .map(Folder::at)
-            .chain([self.folder_of(holder)]);
+        let moved = self.options.keys.iter().map(Folder::at);
+        let folders = moved.chain([self.folder_of(holder)]);
         let mut files = folders.map(|folder| folder.path(&key_file(role)));
         match files.find(|file| keyfile::read(file).is_ok_and(|key| *key.verifier() == public)) {
             Some(file) if self.confirm_presence(holder, purpose)? => {
@@ -225,18 +207,13 @@ impl SetupRun<'_> {
 
     fn confirm_presence(&self, holder: &Holder, purpose: &str) -> Outcome<bool> {
         let has_file = !self.options.passphrase_of(&holder.id).files.is_empty();
-        Ok(has_file
-            || self
-                .output
-                .ask(&format!("Is {} here {purpose}?", holder.name))?)
+        let question = format!("Is {} here {purpose}?", holder.name);
+        Ok(has_file || self.output.ask(&question)?)
     }
 
     pub(super) fn holders_of(&self, role: Role) -> Vec<&Holder> {
-        self.answers
-            .holders
-            .iter()
-            .filter(|holder| holder.roles.contains(&role))
-            .collect()
+        let holders = self.answers.holders.iter();
+        holders.filter(|it| it.roles.contains(&role)).collect()
     }
 
     pub(super) fn public_key(&self, holder: &Holder, role: Role) -> Outcome<VerifierKey> {
@@ -255,10 +232,8 @@ impl SetupRun<'_> {
     fn keyless_holders(&self) -> impl Iterator<Item = &Holder> {
         let holders = self.answers.holders.iter();
         holders.filter(|holder| {
-            holder
-                .roles
-                .iter()
-                .any(|role| !self.folder.has(&public_file(holder, *role)))
+            let mut roles = holder.roles.iter();
+            roles.any(|role| !self.folder.has(&public_file(holder, *role)))
         })
     }
 
@@ -284,10 +259,8 @@ impl Label {
         dir: &Folder,
     ) -> Outcome<Vec<(Role, VerifierKey)>> {
         let Holder { name, id, roles } = &self.holder;
-        let missing: Vec<&Role> = roles
-            .iter()
-            .filter(|role| !dir.has(&key_file(**role)))
-            .collect();
+        let missing = roles.iter().filter(|role| !dir.has(&key_file(**role)));
+        let missing: Vec<&Role> = missing.collect();
         if !missing.is_empty() {
             output.say(&format!(
                 "{name} chooses a passphrase of 8 or more characters. Nobody can recover it."
@@ -303,12 +276,8 @@ impl Label {
             }
         }
         let public = |role: &Role| {
-            Ok((
-                *role,
-                secrets::read(&dir.path(&key_file(*role)))?
-                    .verifier()
-                    .clone(),
-            ))
+            let key = secrets::read(&dir.path(&key_file(*role)))?;
+            Ok((*role, key.verifier().clone()))
         };
         roles.iter().map(public).collect()
     }

@@ -104,9 +104,7 @@ pub(super) fn address(host: &str) -> String {
 impl SetupRun<'_> {
     /// The nodes, then the spare.
     pub(super) fn machines(&self) -> impl Iterator<Item = Machine<'_>> {
-        let Answers {
-            machines, spare, ..
-        } = &self.answers;
+        let (machines, spare) = (&self.answers.machines, &self.answers.spare);
         (1..)
             .zip(machines.iter().chain(spare))
             .map(|(ordinal, host)| Machine {
@@ -126,10 +124,8 @@ impl SetupRun<'_> {
             ..
         } = &self.answers;
         let second_page = second_pages.as_deref().unwrap_or_default();
-        self.folder.run_once(
-            MACHINES,
-            &format!("{origin} {pages}{second_page} {machines:?} {spare:?}"),
-            || {
+        let inputs = format!("{origin} {pages}{second_page} {machines:?} {spare:?}");
+        self.folder.run_once(MACHINES, &inputs, || {
                 Stage::MachineKeys.announce(self.output);
                 self.output.say(
                     "The administrator chooses a passphrase. It is needed again to install each machine.",
@@ -137,8 +133,7 @@ impl SetupRun<'_> {
                 let passphrase = self.options.new_passphrase(self.output, MACHINES)?;
                 self.folder.remove(MACHINES)?;
                 self.write_machines(&passphrase)
-            },
-        )
+            })
     }
 
     fn write_machines(&self, passphrase: &Passphrase) -> Outcome<()> {
@@ -180,11 +175,8 @@ impl SetupRun<'_> {
         dir.write("log.key", &log_key.sealed)?;
         dir.write("cosigner.key", secrets::seal(&cosigner, passphrase)?)?;
         let keyword = if machine.is_spare { "spare" } else { "node" };
-        Ok(format!(
-            "{keyword} {ordinal} {id} {} {}\n",
-            log_key.public,
-            cosigner.verifier()
-        ))
+        let (log, cosigner) = (&log_key.public, cosigner.verifier());
+        Ok(format!("{keyword} {ordinal} {id} {log} {cosigner}\n"))
     }
 
     fn election_id(&self) -> Outcome<ElectionId> {
@@ -255,10 +247,8 @@ impl SetupRun<'_> {
 
 fn write_pair(folder: &Folder, name: &str, pair: &Pair, passphrase: &Passphrase) -> Outcome<()> {
     folder.write(&format!("{name}.crt"), &pair.certificate)?;
-    folder.write(
-        &format!("{name}.key"),
-        secrets::seal_pem(&pair.key, passphrase)?,
-    )
+    let sealed = secrets::seal_pem(&pair.key, passphrase)?;
+    folder.write(&format!("{name}.key"), sealed)
 }
 
 /// Does a machine's part: installs the node and starts its service.
@@ -275,6 +265,7 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
     page_files::warn_if_missing();
     let installed = Folder::at(EtcFolder::open(Path::new("/"))?.path(&id));
     if installed.read("cosigner.key") != Ok(dir.read("cosigner.key")?) {
+        let passphrase_files = options.expect_passphrase(output, MACHINES)?.files;
         Step::new("node install")
             .operand(&id)
             .option("--host", &host)
@@ -283,10 +274,7 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
             .option("--from", dir.root())
             .option("--bundle", dir.path("bundle"))
             .option("--fingerprint", &fingerprint)
-            .options(
-                "--passphrase-file",
-                options.expect_passphrase(output, MACHINES)?.files,
-            )
+            .options("--passphrase-file", passphrase_files)
             .run(output)?;
     }
     let unit = format!("tally-node@{id}");

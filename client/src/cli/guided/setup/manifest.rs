@@ -118,11 +118,8 @@ impl SetupRun<'_> {
         let mut step = Step::new("election assemble").option("--out-bundle", folder.path(STAGING));
         for version in versions(folder) {
             folder.remove(&format!("{version}/manifest.note"))?;
-            step = step.operands(
-                signers
-                    .iter()
-                    .map(|holder| folder.path(&note_file(&version, holder))),
-            );
+            let notes = signers.iter().map(|holder| note_file(&version, holder));
+            step = step.operands(notes.map(|note| folder.path(&note)));
         }
         step.run(self.output)?;
         std::fs::rename(folder.path(STAGING), folder.path("bundle")).or_unwritable(folder.root())
@@ -134,22 +131,16 @@ impl SetupRun<'_> {
             "Or send them the folder {}, which has no secret. They put it into their own folder and run:",
             self.folder.quoted(CEREMONY)
         ));
-        instructions.extend(
-            absent
-                .iter()
-                .map(|holder| format!("  tally election setup {}", holder.id)),
-        );
+        for holder in absent {
+            instructions.push(format!("  tally election setup {}", holder.id));
+        }
         instructions.extend(self.hand_in_instructions());
+        let state = format!("The election has {count} of {MIN_SIGNERS} signatures.");
+        let missing = MIN_SIGNERS.saturating_sub(count);
         NextStep {
-            state: vec![format!(
-                "The election has {count} of {MIN_SIGNERS} signatures."
-            )],
+            state: vec![state],
             stage: Stage::Signatures,
-            who: format!(
-                "{} of {}",
-                MIN_SIGNERS.saturating_sub(count),
-                names(absent, ", ")
-            ),
+            who: format!("{missing} of {}", names(absent, ", ")),
             location: HERE_OR_THEIR_OWN.to_owned(),
             instructions,
         }
@@ -182,15 +173,10 @@ impl SetupRun<'_> {
             };
             for holder in self.holders_of(Role::Authority) {
                 let key = self.public_key(holder, Role::Authority)?;
-                if note
-                    .signatures()
-                    .iter()
-                    .all(|line| key.claims(line) && key.verifies(&text, line))
-                {
-                    return self
-                        .folder
-                        .write(&note_file(&version, holder), note.bytes())
-                        .map(|()| true);
+                let mut signatures = note.signatures().iter();
+                if signatures.all(|line| key.claims(line) && key.verifies(&text, line)) {
+                    let file = note_file(&version, holder);
+                    return self.folder.write(&file, note.bytes()).map(|()| true);
                 }
             }
         }
@@ -253,10 +239,8 @@ pub(super) fn signatures(folder: &Folder, holder: &Holder) -> Outcome<String> {
 /// The folder of each version.
 fn versions(folder: &Folder) -> Vec<String> {
     let successors = format!("{CEREMONY}/successors");
-    let dirs = folder
-        .list(&successors)
-        .into_iter()
-        .map(|name| format!("{successors}/{name}"));
+    let names = folder.list(&successors);
+    let dirs = names.iter().map(|name| format!("{successors}/{name}"));
     let dirs = dirs.filter(|version| folder.path(version).is_dir());
     std::iter::once(CEREMONY.to_owned()).chain(dirs).collect()
 }
@@ -267,10 +251,9 @@ fn unsigned_versions(folder: &Folder, holder: &Holder) -> Vec<String> {
         let text = folder.read(&format!("{version}/manifest.txt"))?;
         Ok(folder.read(&note_file(version, holder))?.starts_with(&text))
     };
-    versions(folder)
-        .into_iter()
-        .filter(|version| is_signed(version) != Ok(true))
-        .collect()
+    let mut versions = versions(folder);
+    versions.retain(|version| is_signed(version) != Ok(true));
+    versions
 }
 
 /// Where `tally election sign` writes a signature.

@@ -104,9 +104,7 @@ impl Setup {
             answers,
         };
         let is_after_opening = run.folder.is_done("headquarters") && run.has_opened();
-        let next = run
-            .advance()
-            .map_err(|failure| run.with_resume_hint(failure))?;
+        let next = run.advance().map_err(|it| run.with_resume_hint(it))?;
         if is_after_opening {
             next.show_after_opening(output)
         } else {
@@ -205,22 +203,14 @@ impl SetupRun<'_> {
     }
 
     fn with_resume_hint(&self, failure: Failure) -> Failure {
-        let resume_hint = format!(
-            "finished steps are kept; continue with `{}`",
-            self.command()
-        );
+        let command = self.command();
+        let resume_hint = format!("finished steps are kept; continue with `{command}`");
         // The advice of an interrupted step is about the step's own command.
-        let advice = failure
-            .now
-            .clone()
-            .filter(|_| failure.exit != Exit::Interrupted);
-        failure.advise(
-            advice
-                .into_iter()
-                .chain([resume_hint])
-                .collect::<Vec<_>>()
-                .join("\n"),
-        )
+        let advice = match &failure.now {
+            Some(now) if failure.exit != Exit::Interrupted => format!("{now}\n{resume_hint}"),
+            Some(_) | None => resume_hint,
+        };
+        failure.advise(advice)
     }
 }
 

@@ -93,31 +93,23 @@ impl AnswerOptions {
             option.clone().or_else(|| previous.map(from_previous))
         };
         let question = "Short name of the election, such as straw-poll-2028";
-        let election = ask_or_parse(
-            preset(&self.election, |it| it.election.clone()),
-            question,
-            parse_name,
-        )?;
+        let election = preset(&self.election, |it| it.election.clone());
+        let election = ask_or_parse(election, question, parse_name)?;
         let question = "Time zone of the caucuses, such as America/Chicago";
-        let zone = ask_or_parse(
-            preset(&self.time_zone, |it| it.time_zone.clone()),
-            question,
-            zone,
-        )?;
+        let zone_name = preset(&self.time_zone, |it| it.time_zone.clone());
+        let zone = ask_or_parse(zone_name, question, zone)?;
         let [opens, closes] = self.hours(&zone, previous)?;
         let (pages, second_pages) = self.addresses(output, previous)?;
         let question = "Host names of the three or five machines, separated by commas";
-        let machines = ask_or_parse(
-            preset(&self.machines, |it| it.machines.join(",")),
-            question,
-            parse_hosts,
-        )?;
+        let machines = preset(&self.machines, |it| it.machines.join(","));
+        let machines = ask_or_parse(machines, question, parse_hosts)?;
         let spare = preset(&self.spare, |it| it.spare.clone().unwrap_or_default());
         let spare =
             spare.or_else(|| (!output.can_ask() || self.machines.is_some()).then(String::new));
         let question =
             "Host name for a spare machine, which need not exist yet (leave empty for none)";
         let spare = ask_or_parse(spare, question, |text| spare_host(text, &machines))?;
+        let paper = self.paper.or_else(|| previous.map(|it| it.paper));
         Ok(Answers {
             origin: log_name(&pages, &election),
             election,
@@ -126,10 +118,7 @@ impl AnswerOptions {
             closes,
             pages,
             second_pages,
-            paper: self
-                .paper
-                .or_else(|| previous.map(|it| it.paper))
-                .unwrap_or(PaperSize::Letter),
+            paper: paper.unwrap_or(PaperSize::Letter),
             machines,
             spare,
             holders: self.holders(previous)?,
@@ -142,49 +131,33 @@ impl AnswerOptions {
         output: Output,
         previous: Option<&Answers>,
     ) -> Outcome<(String, Option<String>)> {
-        let preset = self
-            .pages
-            .clone()
-            .or_else(|| previous.map(|it| it.pages.clone()));
+        let preset = self.pages.clone().or_else(|| Some(previous?.pages.clone()));
         let is_given = preset.is_some() || !output.can_ask();
         let question = "Address of the pages on the cards, such as report.example.org";
         let first = ask_or_parse(preset, question, parse_address)?;
-        let preset = self
-            .second_pages
-            .clone()
-            .or_else(|| previous?.second_pages.clone());
+        let preset = self.second_pages.clone();
+        let preset = preset
+            .or_else(|| previous?.second_pages.clone())
+            .or_else(|| is_given.then(String::new));
         let question = "Second address, for when a machine behind the first is dead, such as report2.example.org";
-        let second = ask_or_parse(
-            preset.or_else(|| is_given.then(String::new)),
-            question,
-            |text| second_address(text, &first),
-        )?;
+        let second = ask_or_parse(preset, question, |text| second_address(text, &first))?;
         Ok((first, second))
     }
 
     /// The beginning and the end, each with its distance from UTC.
     fn hours(&self, zone: &TimeZone, previous: Option<&Answers>) -> Outcome<[String; 2]> {
         let now = SystemClock::start().unix();
-        let option = self
-            .opens
-            .clone()
-            .or_else(|| previous.map(|it| it.opens.clone()));
-        let opens = ask_or_parse(
-            option,
-            "When the caucuses begin, such as 2028-01-31 7:00 PM",
-            |text| {
-                let opens = parse_time(text, zone)?;
-                if previous.is_none() && default_end(opens) < now {
-                    return Err(format!("{} has passed", in_words(opens, zone)));
-                }
-                Ok(opens)
-            },
-        )?;
+        let option = self.opens.clone().or_else(|| Some(previous?.opens.clone()));
+        let question = "When the caucuses begin, such as 2028-01-31 7:00 PM";
+        let opens = ask_or_parse(option, question, |text| {
+            let opens = parse_time(text, zone)?;
+            if previous.is_none() && default_end(opens) < now {
+                return Err(format!("{} has passed", in_words(opens, zone)));
+            }
+            Ok(opens)
+        })?;
         let same_opening = previous.filter(|it| parse_time(&it.opens, zone) == Ok(opens));
-        let option = self
-            .closes
-            .as_ref()
-            .or_else(|| same_opening.map(|it| &it.closes));
+        let option = self.closes.as_ref().or_else(|| Some(&same_opening?.closes));
         let closes = option
             .map_or_else(|| Ok(default_end(opens)), |text| parse_time(text, zone))
             .map_err(bad_answer)?;
@@ -192,10 +165,8 @@ impl AnswerOptions {
             return Err(bad_answer("--closes is not after --opens".to_owned()));
         }
         let text = |time| {
-            timestamp(time)
-                .to_zoned(zone.clone())
-                .strftime("%FT%T%:z")
-                .to_string()
+            let zoned = timestamp(time).to_zoned(zone.clone());
+            zoned.strftime("%FT%T%:z").to_string()
         };
         Ok([opens, closes].map(text))
     }
@@ -203,21 +174,15 @@ impl AnswerOptions {
     fn holders(&self, previous: Option<&Answers>) -> Outcome<Vec<Holder>> {
         let option = Some(&self.holders).filter(|holders| !holders.is_empty());
         if let Some(holders) = option.or_else(|| previous.map(|it| &it.holders)) {
-            return check_holders(holders)
-                .map(|()| holders.clone())
-                .map_err(bad_answer);
+            check_holders(holders).map_err(bad_answer)?;
+            return Ok(holders.clone());
         }
-        ask_or_parse(
-            None,
-            "Three people who hold the keys, separated by commas (any two can act)",
-            |text| {
-                let holders = text
-                    .split(',')
-                    .map(str::parse)
-                    .collect::<Result<Vec<_>, _>>()?;
-                check_holders(&holders).map(|()| holders)
-            },
-        )
+        let question = "Three people who hold the keys, separated by commas (any two can act)";
+        ask_or_parse(None, question, |text| {
+            let holders = text.split(',').map(str::parse);
+            let holders = holders.collect::<Result<Vec<_>, _>>()?;
+            check_holders(&holders).map(|()| holders)
+        })
     }
 }
 
@@ -230,28 +195,18 @@ pub(super) fn opening(answers: &Answers) -> Outcome<(UnixSeconds, TimeZone)> {
 /// The answers as they were understood.
 pub(super) fn summary(answers: &Answers) -> Facts {
     let hours = zone(&answers.time_zone).and_then(|zone| {
-        Ok(hours_in_words(
-            parse_time(&answers.opens, &zone)?,
-            parse_time(&answers.closes, &zone)?,
-            &zone,
-        ))
+        let opens = parse_time(&answers.opens, &zone)?;
+        let closes = parse_time(&answers.closes, &zone)?;
+        Ok(hours_in_words(opens, closes, &zone))
     });
-    let holders: Vec<&str> = answers
-        .holders
-        .iter()
-        .map(|holder| holder.name.as_str())
-        .collect();
+    let holders: Vec<&str> = answers.holders.iter().map(|it| it.name.as_str()).collect();
+    let second_pages = answers.second_pages.as_deref();
+    let second_pages = second_pages.unwrap_or("none; add it with --second-pages URL");
     Facts::default()
         .with("election", &answers.election)
         .with("hours", hours.ok())
         .with("pages", &answers.pages)
-        .with(
-            "second_pages",
-            answers
-                .second_pages
-                .as_deref()
-                .unwrap_or("none; add it with --second-pages URL"),
-        )
+        .with("second_pages", second_pages)
         .with("machines", &answers.machines)
         .with("spare", &answers.spare)
         .with("key_holders", holders.join(", "))
@@ -336,10 +291,7 @@ fn parse_hosts(text: &str) -> Result<Vec<String>, String> {
 }
 
 fn spare_host(text: &str, machines: &[String]) -> Result<Option<String>, String> {
-    if machines
-        .iter()
-        .any(|machine| machine.eq_ignore_ascii_case(text))
-    {
+    if machines.iter().any(|it| it.eq_ignore_ascii_case(text)) {
         return Err("the spare needs its own machine".to_owned());
     }
     (!text.is_empty()).then(|| host(text)).transpose()

@@ -20,27 +20,20 @@ pub(super) fn run_holder_step(options: &Setup, output: Output, dir: &Folder) -> 
         };
         manifest::sign(options, output, dir, &label.holder, key)?;
         let signatures = manifest::signatures(dir, &label.holder)?;
-        (
-            Stage::Signatures,
+        let (file, state) = (
             format!("signatures-{id}.txt"),
-            signatures,
             vec![format!("{name} has signed.")],
-        )
+        );
+        (Stage::Signatures, file, signatures, state)
     } else {
         let keys = label.make_keys(options, output, dir)?;
-        let lines: Vec<String> = keys
-            .iter()
-            .map(|(role, key)| format!("key {role} {key}\n"))
-            .collect();
+        let lines = keys.iter().map(|(role, key)| format!("key {role} {key}\n"));
+        let lines: Vec<String> = lines.collect();
         let ids = keys
             .iter()
             .map(|(role, key)| format!("{name}: {role} key {}", key.id()));
-        (
-            Stage::HolderKeys,
-            format!("public-{id}.txt"),
-            lines.concat(),
-            ids.collect(),
-        )
+        let file = format!("public-{id}.txt");
+        (Stage::HolderKeys, file, lines.concat(), ids.collect())
     };
     dir.write(&file, text)?;
     Ok(NextStep {

@@ -20,10 +20,8 @@ const AMEND_HINT: &str = "once the cluster runs, `tally election amend` changes 
 
 impl Setup {
     pub(super) fn resolve_answers(&self, output: Output, folder: &Folder) -> Outcome<Answers> {
-        let previous: Option<Answers> = folder
-            .has(ANSWERS)
-            .then(|| folder.read_toml(ANSWERS))
-            .transpose()?;
+        let previous = folder.has(ANSWERS).then(|| folder.read_toml(ANSWERS));
+        let previous: Option<Answers> = previous.transpose()?;
         if previous.is_none() {
             files::EmptyFolder::require(folder.root())
                 .advise("give a new folder with --out DIR")?;
@@ -59,9 +57,8 @@ impl Setup {
             }
             return Ok(answers);
         }
-        if previous
-            .as_ref()
-            .is_some_and(|previous| previous.election != answers.election)
+        if let Some(previous) = &previous
+            && previous.election != answers.election
         {
             return Err(Failure::new(
                 Exit::Usage,
@@ -93,24 +90,17 @@ impl Setup {
         let (rules, offer) = match wrong_file::rules(&folder.path("rules.txt")) {
             Ok(old_rules) => {
                 let time = old_rules.embargo().filter(|_| rules.embargo().is_none());
-                let with_earlier_time = time.and_then(|time| {
-                    rules
-                        .clone()
-                        .with_first_results(time.clone())
-                        .with_embargo()
-                });
-                let rules = safeguards::set(
-                    with_earlier_time.unwrap_or(rules),
-                    old_rules.has_safeguards(),
-                );
+                let with_earlier_time = time
+                    .cloned()
+                    .and_then(|time| rules.clone().with_first_results(time).with_embargo());
+                let rules = with_earlier_time.unwrap_or(rules);
+                let rules = safeguards::set(rules, old_rules.has_safeguards());
                 (rules, Offer::None)
             }
             Err(_) => (rules, offer.max(Offer::Optional)),
         };
-        Ok((
-            roster,
-            self.list.with_embargo(rules, offer, opening, output)?,
-        ))
+        let rules = self.list.with_embargo(rules, offer, opening, output)?;
+        Ok((roster, rules))
     }
 
     /// Asks for another time if the embargo would end before the election opens, as a rehearsal's does.
@@ -147,11 +137,8 @@ impl Setup {
                 .list
                 .read(&self.source, Defaults::Recommended, output)?;
             imported.say_sheets(output);
-            return Ok(Some((
-                imported.roster,
-                imported.rules,
-                Offer::for_night(imported.night),
-            )));
+            let offer = Offer::for_night(imported.night);
+            return Ok(Some((imported.roster, imported.rules, offer)));
         }
         if self.list.changes_precincts() {
             if manifest::is_signed(folder) {

@@ -6,7 +6,7 @@ use receipt::leaf::Role;
 
 use super::SetupRun;
 use super::answers::MIN_SIGNERS;
-use super::holders::{PresentKey, READ_KEY, names};
+use super::holders::{READ_KEY, names};
 use super::machines::address;
 use super::next::{HERE, NextStep, Stage};
 use crate::cli::guided::cluster::Cluster;
@@ -20,14 +20,10 @@ const LISTS_FILE: &str = "print/cards-headquarters.lists";
 impl SetupRun<'_> {
     pub(super) fn start(&self) -> Outcome<NextStep> {
         let election = trust::open_at(&self.folder.path("bundle"), None)?.election;
+        let hosts = self.answers.machines.iter();
         let cluster = Cluster {
             folder: self.folder.clone(),
-            nodes: self
-                .answers
-                .machines
-                .iter()
-                .map(|host| address(host))
-                .collect(),
+            nodes: hosts.map(|host| address(host)).collect(),
             ca: self.folder.path("ca/ca.crt"),
             fingerprint: Fingerprint::of(*election.genesis()),
         };
@@ -57,18 +53,11 @@ impl SetupRun<'_> {
     pub(super) fn start_nodes(&self, cluster: &Cluster, view: &View) -> Outcome<Option<NextStep>> {
         Stage::Start.announce(self.output);
         if view.statuses().any(|it| it.tree_size == 0) {
-            let Some(step) = self.with_signers(
-                cluster.step("cluster init"),
-                Role::Admin,
-                1,
-                "to start the cluster",
-            )?
+            let init = cluster.step("cluster init");
+            let Some(step) = self.with_signers(init, Role::Admin, 1, "to start the cluster")?
             else {
-                return Ok(Some(self.wait_for_holders(
-                    "All machines answer.",
-                    Role::Admin,
-                    1,
-                )));
+                let next = self.wait_for_holders("All machines answer.", Role::Admin, 1);
+                return Ok(Some(next));
             };
             step.run(self.output)?;
         }
@@ -89,18 +78,11 @@ impl SetupRun<'_> {
             .option("--paper", pdf::Paper::from(self.answers.paper).name())
             .option("--outbox", self.folder.path("outbox"))
             .option("--out", self.folder.path(HEADQUARTERS_CARDS));
-        let Some(step) = self.with_signers(
-            step,
-            Role::Registrar,
-            MIN_SIGNERS,
-            "to sign a card for each line of staff.csv",
-        )?
-        else {
-            return Ok(Some(self.wait_for_holders(
-                &healthy_message(cluster),
-                Role::Registrar,
-                MIN_SIGNERS,
-            )));
+        let purpose = "to sign a card for each line of staff.csv";
+        let Some(step) = self.with_signers(step, Role::Registrar, MIN_SIGNERS, purpose)? else {
+            let next =
+                self.wait_for_holders(&healthy_message(cluster), Role::Registrar, MIN_SIGNERS);
+            return Ok(Some(next));
         };
         self.folder.run_once("headquarters", "", || {
             self.folder.remove(HEADQUARTERS_CARDS)?;
@@ -118,14 +100,10 @@ impl SetupRun<'_> {
         purpose: &str,
     ) -> Outcome<Option<Step>> {
         for holder in self.holders_of(role) {
-            if let Some(PresentKey {
-                file,
-                passphrase_files,
-            }) = self.present_key(holder, role, purpose)?
-            {
+            if let Some(key) = self.present_key(holder, role, purpose)? {
                 step = step
-                    .option("--key", file)
-                    .options("--passphrase-file", passphrase_files);
+                    .option("--key", key.file)
+                    .options("--passphrase-file", key.passphrase_files);
                 count = count.saturating_sub(1);
             }
             if count == 0 {
@@ -230,23 +208,18 @@ impl SetupRun<'_> {
             print = self.folder.quoted("print"),
             lists = self.folder.quoted(LISTS_FILE),
         );
+        let lines = advice.lines().chain(text.lines());
         NextStep {
             state,
             stage: Stage::Done,
             who: "the administrator and the party".to_owned(),
             location: HERE.to_owned(),
-            instructions: advice
-                .lines()
-                .chain(text.lines())
-                .map(str::to_owned)
-                .collect(),
+            instructions: lines.map(str::to_owned).collect(),
         }
     }
 }
 
 fn healthy_message(cluster: &Cluster) -> String {
-    format!(
-        "The cluster of {} machines is healthy.",
-        cluster.nodes.len()
-    )
+    let count = cluster.nodes.len();
+    format!("The cluster of {count} machines is healthy.")
 }

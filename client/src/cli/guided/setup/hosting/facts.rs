@@ -82,17 +82,12 @@ impl MachineFacts {
                 "another program uses port {port}; `sudo ss -ltnp` there names it; remove it"
             ));
         }
-        if self
-            .fingerprints
-            .iter()
-            .any(|it| it != expected.fingerprint)
-        {
+        let mut fingerprints = self.fingerprints.iter();
+        if fingerprints.any(|it| it != expected.fingerprint) {
             faults.push("it has a node of another election; follow \"Remove everything\" in operations.md there".to_owned());
         } else {
-            let other_nodes = self
-                .enabled_nodes
-                .iter()
-                .filter(|id| Some(id.as_str()) != expected.node);
+            let nodes = self.enabled_nodes.iter();
+            let other_nodes = nodes.filter(|id| Some(id.as_str()) != expected.node);
             faults.extend(other_nodes.map(|id| {
                 format!("it still runs the node {id}; if that is replaced, run `sudo systemctl disable --now tally-node@{id}` there")
             }));

@@ -26,12 +26,8 @@ impl Installer<'_> {
     /// Prepares every machine that answers. A new machine with a fault is left out.
     pub(super) fn install(&mut self, survey: &mut Survey, package: &Package) -> Outcome<()> {
         let is_usable = |it: &Server| it.access.is_some() && (!it.is_new() || it.faults.is_empty());
-        let hosts: Vec<&str> = survey
-            .servers
-            .iter()
-            .filter(|it| it.is_new() && is_usable(it))
-            .map(Server::title)
-            .collect();
+        let usable = survey.servers.iter().filter(|it| is_usable(it));
+        let hosts: Vec<&str> = usable.filter(|it| it.is_new()).map(Server::title).collect();
         let passphrase = (!hosts.is_empty())
             .then(|| self.confirm(&hosts))
             .transpose()?;
@@ -40,10 +36,8 @@ impl Installer<'_> {
                 continue;
             };
             if server.is_new() {
-                self.run.output.say(&format!(
-                    "installing {}, which takes a few minutes",
-                    server.title()
-                ));
+                let message = format!("installing {}, which takes a few minutes", server.title());
+                self.run.output.say(&message);
             }
             let mut files = self.common_files(server, survey)?;
             let is_other_version = server
@@ -67,10 +61,8 @@ impl Installer<'_> {
     pub(super) fn start_watchers(&mut self, survey: &mut Survey) -> Outcome<()> {
         self.run.output.say("adding backups and alerts");
         for index in 0..survey.servers.len() {
-            if let Some(server) = survey
-                .servers
-                .get(index)
-                .filter(|it| self.role_of(it).is_some())
+            if let Some(server) = survey.servers.get(index)
+                && self.role_of(server).is_some()
             {
                 let files = self.common_files(server, survey)?;
                 self.prepare(survey, index, &files)?;
@@ -120,9 +112,8 @@ impl Installer<'_> {
                 .into_iter()
                 .filter_map(|(is_installed, part)| is_installed.then_some(part))
                 .collect();
-            self.run
-                .output
-                .say(&format!("✓ {}: {}", server.title(), parts.join(", ")));
+            let message = format!("✓ {}: {}", server.title(), parts.join(", "));
+            self.run.output.say(&message);
             self.hosting.installed.extend(server.id.clone());
             self.hosting.installed.sort();
             self.hosting.installed.dedup();
@@ -159,17 +150,12 @@ impl Installer<'_> {
 
     fn common_files(&self, server: &Server, survey: &Survey) -> Outcome<Vec<SentFile>> {
         let (folder, role) = (&self.run.folder, self.role_of(server));
-        let mut names: Vec<String> = folder
-            .list("bundle")
-            .iter()
-            .map(|it| format!("bundle/{it}"))
-            .collect();
+        let bundle = folder.list("bundle");
+        let mut names: Vec<String> = bundle.iter().map(|it| format!("bundle/{it}")).collect();
         names.extend((role == Some(WatchRole::Canary)).then(|| "canary.key".to_owned()));
         names.extend((role.is_some() && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
-        let settings = (
-            "settings".to_owned(),
-            self.settings(server, survey).into_bytes(),
-        );
+        let settings = self.settings(server, survey).into_bytes();
+        let settings = ("settings".to_owned(), settings);
         let files = names.iter().map(|name| self.read_file(name, name));
         files
             .chain([self.read_file("ca.crt", "ca/ca.crt"), Ok(settings)])
@@ -179,31 +165,24 @@ impl Installer<'_> {
     /// The variables that `prepare-machine` lists.
     fn settings(&self, server: &Server, survey: &Survey) -> String {
         let answers = &self.run.answers;
-        let hosts: Vec<&str> = survey
-            .servers
-            .iter()
-            .map(|it| it.name.text.as_str())
-            .collect();
+        let servers = survey.servers.iter();
+        let hosts: Vec<&str> = servers.map(|it| it.name.text.as_str()).collect();
         let role = self.role_of(server).map_or("", |role| match role {
             WatchRole::Backups => "backups",
             WatchRole::Canary => "canary",
         });
+        let second_pages = answers.second_pages.clone().unwrap_or_default();
+        let names = certificate_names(server, survey).join(" ");
         let variables = [
             ("FINGERPRINT", self.cluster.fingerprint.to_string()),
             ("NODES", self.cluster.nodes.join(",")),
             ("MACHINES", hosts.join(" ")),
             ("PAGES", answers.pages.clone()),
-            (
-                "SECOND_PAGES",
-                answers.second_pages.clone().unwrap_or_default(),
-            ),
+            ("SECOND_PAGES", second_pages),
             ("ID", server.id.clone().unwrap_or_default()),
             ("HOST", server.name.text.clone()),
             ("NODE_OPTIONS", self.node_options(survey)),
-            (
-                "CERTIFICATE_NAMES",
-                certificate_names(server, survey).join(" "),
-            ),
+            ("CERTIFICATE_NAMES", names),
             ("WATCH", role.to_owned()),
             ("ALERTS", self.hosting.alerts.clone()),
         ];
@@ -216,21 +195,14 @@ impl Installer<'_> {
         let mut networks = self.hosting.desk_networks.clone();
         if !networks.is_empty() {
             // Any machine may later run the canary, which reads headquarters' queues.
-            networks.extend(
-                survey
-                    .servers
-                    .iter()
-                    .filter_map(|it| Some(it.name.address()?.to_string())),
-            );
+            let addresses = survey.servers.iter().filter_map(|it| it.name.address());
+            networks.extend(addresses.map(|it| it.to_string()));
         }
         let zone = format!("--time-zone {}", self.run.answers.time_zone);
         let round_trip = format!("--round-trip {}", self.hosting.round_trip_ms);
         let networks = networks.iter().map(|it| format!("--desk-network {it}"));
-        [zone, round_trip]
-            .into_iter()
-            .chain(networks)
-            .collect::<Vec<_>>()
-            .join(" ")
+        let options = [zone, round_trip].into_iter().chain(networks);
+        options.collect::<Vec<_>>().join(" ")
     }
 }
 
@@ -241,10 +213,8 @@ fn certificate_names<'s>(server: &'s Server, survey: &'s Survey) -> Vec<&'s str>
     if !can_decide_names || server.id.is_none() {
         return Vec::new();
     }
-    let own_pages = survey
-        .pages
-        .iter()
-        .filter(|it| it.same_machine(&server.name));
+    let pages = survey.pages.iter();
+    let own_pages = pages.filter(|it| it.same_machine(&server.name));
     let names = own_pages.chain([&server.name]);
     names.map(|it| it.text.as_str()).collect()
 }

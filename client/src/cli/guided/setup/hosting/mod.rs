@@ -104,10 +104,8 @@ impl SetupRun<'_> {
             Failure::new(Exit::Failed, "this computer knows no public authorities")
                 .advise("install the package `ca-certificates`")
         })?;
-        self.folder.write(
-            TRUSTED_CA_FILE,
-            [files::read(&cluster.ca)?, files::read(system_cas.as_ref())?].concat(),
-        )?;
+        let trusted = [files::read(&cluster.ca)?, files::read(system_cas.as_ref())?];
+        self.folder.write(TRUSTED_CA_FILE, trusted.concat())?;
         let cluster = Cluster {
             ca: self.folder.path(TRUSTED_CA_FILE),
             ..cluster
@@ -149,14 +147,9 @@ impl<'r> Installer<'r> {
             Stage::Machines.announce(output);
         }
         self.save()?;
-        run.folder.write(
-            "tally.env",
-            format!(
-                "{}ssh_user={}\n",
-                self.cluster.environment(&run.answers.addresses())?,
-                self.hosting.ssh_user
-            ),
-        )?;
+        let exports = self.cluster.environment(&run.answers.addresses())?;
+        let text = format!("{exports}ssh_user={}\n", self.hosting.ssh_user);
+        run.folder.write("tally.env", text)?;
         let package = Package::copy_into(self.options().package.as_deref(), &run.folder)?;
         let mut survey = self.survey(&package, full_fingerprint)?;
         self.install(&mut survey, &package)?;
@@ -171,11 +164,8 @@ impl<'r> Installer<'r> {
         }
         Stage::Done.announce(output);
         let list = self.check_readiness(&survey)?;
-        let mut state: Vec<String> = survey
-            .faults(|_| true)
-            .iter()
-            .map(|it| format!("✗ {it}"))
-            .collect();
+        let faults = survey.faults(|_| true);
+        let mut state: Vec<String> = faults.iter().map(|it| format!("✗ {it}")).collect();
         state.push(self.compare_log()?);
         state.extend(run.secret_reminders());
         state.extend(readiness::verdict_lines(&list, &run.command()));
@@ -220,16 +210,9 @@ impl<'r> Installer<'r> {
                 .why_each(faults));
             }
         }
-        if !self
-            .hosting
-            .nodes
-            .iter()
-            .any(|id| self.hosting.installed.contains(id))
-            && survey
-                .servers
-                .iter()
-                .all(|it| it.access.is_none() || it.is_new())
-        {
+        let was_installed = |id| self.hosting.installed.contains(id);
+        let is_bare = |it: &Server| it.access.is_none() || it.is_new();
+        if !self.hosting.nodes.iter().any(was_installed) && survey.servers.iter().all(is_bare) {
             self.hosting.round_trip_ms = self.hosting.round_trip_ms.max(survey.round_trip_ms);
             output.say(&format!(
                 "the slowest round trip between two machines takes {} ms",
@@ -243,18 +226,14 @@ impl<'r> Installer<'r> {
     fn mark_lost_nodes(&self, survey: &mut Survey) {
         const REPLACE_ADVICE: &str = "replace the node, as /usr/share/doc/tally/recovery.md says";
         for server in survey.servers.iter_mut().filter(|it| it.is_needed) {
-            let was_installed = server
-                .id
-                .as_ref()
-                .is_some_and(|id| self.hosting.installed.contains(id));
+            let id = server.id.as_ref();
+            let was_installed = id.is_some_and(|id| self.hosting.installed.contains(id));
             if was_installed && server.is_new() {
-                server
-                    .faults
-                    .push(format!("its node's files are gone; {REPLACE_ADVICE}"));
+                let fault = format!("its node's files are gone; {REPLACE_ADVICE}");
+                server.faults.push(fault);
             } else if was_installed && server.access.is_none() {
-                server
-                    .faults
-                    .push(format!("if it is lost for good, {REPLACE_ADVICE}"));
+                let fault = format!("if it is lost for good, {REPLACE_ADVICE}");
+                server.faults.push(fault);
             }
         }
     }
@@ -268,12 +247,8 @@ impl<'r> Installer<'r> {
                 servers.push(Server::new(Some(id), &host, is_needed));
             }
         }
-        servers.extend(
-            self.hosting
-                .monitor
-                .iter()
-                .map(|host| Server::new(None, host, true)),
-        );
+        let monitor = self.hosting.monitor.as_ref();
+        servers.extend(monitor.map(|host| Server::new(None, host, true)));
         servers.retain(|it| it.is_needed || !it.name.ipv4.is_empty());
         servers.sort_by_key(|it| !it.is_needed);
         Ok(servers)
@@ -281,14 +256,10 @@ impl<'r> Installer<'r> {
 
     fn node_hosts(&self) -> Outcome<Vec<String>> {
         let host = |id: &String| {
-            let missing = || {
-                Failure::new(
-                    Exit::Usage,
-                    format!("`{MACHINES}/{id}` is missing in the election's folder"),
-                )
-            };
             host_in_label(&self.run.folder, id)?.ok_or_else(|| {
-                missing().advise("put it back; setup reads the node's host name there")
+                let what = format!("`{MACHINES}/{id}` is missing in the election's folder");
+                Failure::new(Exit::Usage, what)
+                    .advise("put it back; setup reads the node's host name there")
             })
         };
         self.hosting.nodes.iter().map(host).collect()
@@ -316,12 +287,8 @@ impl<'r> Installer<'r> {
         let Some(leader) = view.leader().ok().filter(|it| !it.status().joint) else {
             return Ok(());
         };
-        let mut voters: Vec<_> = leader
-            .status()
-            .members
-            .iter()
-            .filter(|it| it.voter)
-            .collect();
+        let members = leader.status().members.iter();
+        let mut voters: Vec<_> = members.filter(|it| it.voter).collect();
         voters.sort_by_key(|it| it.ordinal);
         let voters: Vec<String> = voters.iter().map(|it| it.name.clone()).collect();
         let known_ids = folder.list(MACHINES);
@@ -332,10 +299,8 @@ impl<'r> Installer<'r> {
         let old_nodes = std::mem::replace(&mut self.hosting.nodes, voters);
         self.refresh_nodes()?;
         self.save()?;
-        self.run.output.say(&format!(
-            "the nodes are now {}",
-            self.hosting.nodes.join(", ")
-        ));
+        let nodes = self.hosting.nodes.join(", ");
+        self.run.output.say(&format!("the nodes are now {nodes}"));
         old_nodes
             .iter()
             .filter(|id| !self.hosting.nodes.contains(id))
@@ -346,11 +311,8 @@ impl<'r> Installer<'r> {
     fn compare_log(&self) -> Outcome<String> {
         let comparison = on_network(async {
             let connections = self.cluster.network()?.connect()?;
-            let mut memory = LogMemory::new(
-                self.run.folder.path("checkpoints"),
-                connections,
-                self.cluster.fingerprint,
-            );
+            let folder = self.run.folder.path("checkpoints");
+            let mut memory = LogMemory::new(folder, connections, self.cluster.fingerprint);
             Ok(Box::pin(memory.check()).await)
         })?;
         match comparison {

@@ -24,12 +24,7 @@ impl Installer<'_> {
         let folder = &self.run.folder;
         self.follow_members()?;
         self.cluster.fetch_bundle(self.run.output)?;
-        let first_id = self
-            .hosting
-            .nodes
-            .first()
-            .map(String::as_str)
-            .unwrap_or_default();
+        let first_id = self.hosting.nodes.first().map_or("", String::as_str);
         let log_key = LogKey::read(&folder.path(&format!("{MACHINES}/{first_id}/log.key")))?;
         let (input, ca) = self.run.machines_passphrase()?;
         let machine = Machine::new_node(self.next_ordinal(), host);
@@ -75,10 +70,8 @@ impl Installer<'_> {
             .option("--out", folder.path(RECOVERY_FOLDER));
         let mut lines = String::new();
         for machine in &machines {
-            let (file, line) = (
-                format!("{MACHINES}/{}/line", machine.id),
-                run.write_machine(machine, &log_key, &ca, &passphrase)?,
-            );
+            let file = format!("{MACHINES}/{}/line", machine.id);
+            let line = run.write_machine(machine, &log_key, &ca, &passphrase)?;
             folder.write(&file, &line)?;
             step = step.option("--line", folder.path(&file));
             lines += &line;
@@ -128,20 +121,16 @@ impl Installer<'_> {
     pub(super) fn retire(&self, id: &str) -> Outcome<()> {
         let folder = &self.run.folder;
         Folder::at(folder.path(RETIRED_FOLDER)).create()?;
-        std::fs::rename(
-            folder.path(MACHINES).join(id),
-            folder.path(RETIRED_FOLDER).join(id),
-        )
-        .or_unwritable(folder.root())
+        let [from, to] = [MACHINES, RETIRED_FOLDER].map(|name| folder.path(name).join(id));
+        std::fs::rename(from, to).or_unwritable(folder.root())
     }
 
     /// An ordinal is never used twice.
     fn next_ordinal(&self) -> u64 {
-        let ids = [MACHINES, RETIRED_FOLDER]
-            .map(|name| self.run.folder.list(name))
-            .concat();
+        let ids = [MACHINES, RETIRED_FOLDER].map(|name| self.run.folder.list(name));
         let ordinals = ids
             .iter()
+            .flatten()
             .filter_map(|id| id.strip_prefix('n')?.parse::<u64>().ok());
         ordinals.max().unwrap_or_default().saturating_add(1)
     }

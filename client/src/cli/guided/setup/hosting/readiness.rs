@@ -62,10 +62,8 @@ impl Installer<'_> {
             })
             .collect();
         let view = self.cluster.wait_for_view(|_| true)?;
-        let frozen = view
-            .leader()
-            .ok()
-            .map(|it| !it.status().allowed_builds.is_empty());
+        let leader = view.leader().ok();
+        let frozen = leader.map(|it| !it.status().allowed_builds.is_empty());
         let mut list = self.checklist(&watchers, self.doctor())?;
         if frozen.is_some() && survey.faults(|it| it.is_needed).is_empty() {
             list = self.wait_for_services(&watchers, list)?;
@@ -111,10 +109,8 @@ impl Installer<'_> {
         };
         let mut list = self.run_doctor(with_code(first_watcher.add_tunnels(doctor)))?;
         for watcher in other_watchers {
-            let checks = self
-                .run_doctor(with_code(watcher.add_tunnels(self.doctor())))?
-                .checks
-                .into_iter();
+            let doctor = with_code(watcher.add_tunnels(self.doctor()));
+            let checks = self.run_doctor(doctor)?.checks.into_iter();
             let is_worse = |it: &Check| {
                 [Topic::Alerts, Topic::Backup].contains(&it.topic)
                     && it.state != State::Proven
@@ -165,10 +161,8 @@ impl Installer<'_> {
 
     fn test_alerts(&mut self, watchers: &[Watcher<'_>]) -> Outcome<()> {
         let output = self.run.output;
-        output.say(&format!(
-            "{}. Warn the person on call.",
-            self.alerts_target()
-        ));
+        let target = self.alerts_target();
+        output.say(&format!("{target}. Warn the person on call."));
         let is_wanted = self.options().alert_codes.is_empty()
             && (self.run.options.list.yes
                 || output.ask_with_default("Send a test alert now?", true)?);
@@ -216,12 +210,8 @@ impl Installer<'_> {
         if !is_due || !(run.options.list.yes || run.output.ask_with_default(question, true)?) {
             return Ok(());
         }
-        let step = run.with_signers(
-            self.cluster.step("cluster freeze"),
-            Role::Admin,
-            1,
-            "to freeze the build",
-        )?;
+        let freeze = self.cluster.step("cluster freeze");
+        let step = run.with_signers(freeze, Role::Admin, 1, "to freeze the build")?;
         step.map_or(Ok(()), |step| step.run(run.output))
     }
 
@@ -236,11 +226,8 @@ impl Installer<'_> {
         });
         let mut parts = answer.splitn(2, |byte| *byte == b'\n');
         let is_plain = |name: &&str| name.starts_with("tally-") && !name.contains('/');
-        let name = parts
-            .next()
-            .and_then(|it| std::str::from_utf8(it).ok())
-            .filter(is_plain);
-        match (name, parts.next()) {
+        let name = parts.next().and_then(|it| std::str::from_utf8(it).ok());
+        match (name.filter(is_plain), parts.next()) {
             (Some(name), Some(bytes)) => self.run.folder.write(&format!("backups/{name}"), bytes),
             (None, _) | (_, None) => Ok(()),
         }
@@ -248,10 +235,7 @@ impl Installer<'_> {
 }
 
 fn state_of(list: &Readiness, topic: Topic) -> Option<State> {
-    list.checks
-        .iter()
-        .find(|it| it.topic == topic)
-        .map(|it| it.state)
+    Some(list.checks.iter().find(|it| it.topic == topic)?.state)
 }
 
 /// The verdict, and each item that is not proven with its remedy. `command` runs setup again.
@@ -286,11 +270,8 @@ pub(super) fn verdict_lines(list: &Readiness, command: &str) -> Vec<String> {
                 check.remedy.clone().unwrap_or_default()
             }
         };
-        lines.push(format!(
-            "  ✗ {}: {}",
-            checklist::title(check.topic),
-            check.says
-        ));
+        let title = checklist::title(check.topic);
+        lines.push(format!("  ✗ {title}: {}", check.says));
         lines.push(format!("    now: {remedy}"));
     }
     lines

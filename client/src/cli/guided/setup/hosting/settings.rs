@@ -100,10 +100,9 @@ impl Hosting {
         if let Some(alerts) = options.alerts.clone().filter(|it| *it != self.alerts) {
             (self.alerts, self.alert_codes) = (alerts, BTreeSet::new());
         }
-        self.ssh_user = options
-            .ssh_user
-            .clone()
-            .unwrap_or_else(|| self.ssh_user.clone());
+        if let Some(user) = &options.ssh_user {
+            self.ssh_user.clone_from(user);
+        }
         self.monitor = options.monitor.clone().or_else(|| self.monitor.take());
         self.alert_codes.extend(&options.alert_codes);
         Ok(())
@@ -111,10 +110,8 @@ impl Hosting {
 
     /// Keeps the watchers that remain, because they remember the log. The last nodes fill the gaps.
     pub(super) fn choose_watchers(&mut self, node_hosts: &[&str]) {
-        if let Some(monitor) = self
-            .monitor
-            .clone()
-            .filter(|it| !self.watchers.contains(it))
+        if let Some(monitor) = self.monitor.clone()
+            && !self.watchers.contains(&monitor)
         {
             self.watchers
                 .splice(..self.watchers.len().min(1), [monitor]);
@@ -159,22 +156,15 @@ impl Package {
 
     fn read(file: &Path) -> Outcome<Self> {
         let message = format!("`{}` is not Tally's Debian package", file.display());
+        let fields = "--showformat=${Package} ${Version} ${Architecture}";
         let result = Command::new("dpkg-deb")
-            .args([
-                "--showformat=${Package} ${Version} ${Architecture}",
-                "--show",
-                "--",
-            ])
+            .args([fields, "--show", "--"])
             .arg(file)
             .output();
-        let result = result.or_fail(
-            Exit::Failed,
-            "cannot run `dpkg-deb`, which every Debian computer has",
-        )?;
-        match String::from_utf8_lossy(&result.stdout)
-            .split(' ')
-            .collect::<Vec<_>>()[..]
-        {
+        let what = "cannot run `dpkg-deb`, which every Debian computer has";
+        let result = result.or_fail(Exit::Failed, what)?;
+        let stdout = String::from_utf8_lossy(&result.stdout);
+        match stdout.split(' ').collect::<Vec<_>>()[..] {
             ["tally", version, processor] => Ok(Self {
                 version: version.to_owned(),
                 processor: processor.to_owned(),

@@ -2,7 +2,7 @@
 
 use std::io::{self, BufRead as _, BufReader, Write as _};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
-use std::process::{self, Child, ChildStdout, Command, Stdio};
+use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::Duration;
 
 use client_core::shell;
@@ -70,12 +70,9 @@ impl Ssh {
     /// Starts `inspect.sh`, and returns the text of the machine's facts.
     pub(super) fn inspect(&self) -> Result<(String, Prober), SshError> {
         let mut child = self.start(include_str!("inspect.sh"))?;
-        let mut answers = BufReader::new(
-            child
-                .stdout
-                .take()
-                .ok_or_else(|| io::Error::from(io::ErrorKind::BrokenPipe))?,
-        );
+        let stdout = child.stdout.take();
+        let stdout = stdout.ok_or_else(|| io::Error::from(io::ErrorKind::BrokenPipe))?;
+        let mut answers = BufReader::new(stdout);
         let mut facts = String::new();
         for line in (&mut answers).lines() {
             match line?.as_str() {
@@ -106,10 +103,8 @@ impl Ssh {
     }
 
     fn command(&self, options: &[&str]) -> Command {
-        let socket = format!(
-            "ControlPath={}",
-            shell::path(self.sockets.path().join("ssh"))
-        );
+        let socket_path = shell::path(self.sockets.path().join("ssh"));
+        let socket = format!("ControlPath={socket_path}");
         let batch = if self.can_ask {
             "BatchMode=no"
         } else {
@@ -167,14 +162,10 @@ impl Drop for Prober {
 }
 
 fn wait_for(child: Child) -> Result<Vec<u8>, SshError> {
-    let process::Output {
-        status,
-        stdout,
-        stderr,
-    } = child.wait_with_output()?;
-    let message = String::from_utf8_lossy(&stderr).trim().to_owned();
-    match status.code() {
-        Some(0) => Ok(stdout),
+    let output = child.wait_with_output()?;
+    let message = String::from_utf8_lossy(&output.stderr).trim().to_owned();
+    match output.status.code() {
+        Some(0) => Ok(output.stdout),
         Some(SSH_FAILED) | None => Err(SshError::Connection(message)),
         Some(_) => Err(SshError::Command(message)),
     }

@@ -61,11 +61,8 @@ impl Server {
 
     /// Whether it has answered, and lacks its node or its firewall.
     pub(super) fn is_new(&self) -> bool {
-        let lacks_node = |it: &MachineFacts| {
-            self.id
-                .as_ref()
-                .is_some_and(|id| !it.installed_nodes.contains(id))
-        };
+        let id = self.id.as_ref();
+        let lacks_node = |it: &MachineFacts| id.is_some_and(|id| !it.installed_nodes.contains(id));
         self.facts()
             .is_some_and(|it| !it.has_firewall || lacks_node(it))
     }
@@ -99,31 +96,22 @@ impl Surveyor<'_> {
                     server.name.text, it.text
                 )
             });
-            server
-                .faults
-                .extend(server.name.fault_as_host().or(duplicate));
+            let fault = server.name.fault_as_host().or(duplicate);
+            server.faults.extend(fault);
             names.push(server.name.clone());
-            probers.push(
-                server
-                    .faults
-                    .is_empty()
-                    .then(|| self.inspect(server))
-                    .flatten(),
-            );
+            let prober = server.faults.is_empty().then(|| self.inspect(server));
+            probers.push(prober.flatten());
         }
         let mut round_trip_ms = 0;
         for (index, server) in servers.iter_mut().enumerate() {
             check_public_ports(server);
-            let other_probers = probers
-                .iter_mut()
-                .zip(&names)
-                .enumerate()
-                .filter(|(other, _)| *other != index);
-            for (_, (prober, source)) in other_probers {
-                let measured = prober
-                    .as_mut()
-                    .and_then(|it| check_private_ports(server, it, source));
-                round_trip_ms = round_trip_ms.max(measured.unwrap_or_default());
+            for (other, (prober, source)) in probers.iter_mut().zip(&names).enumerate() {
+                if other != index
+                    && let Some(prober) = prober
+                {
+                    let measured = check_private_ports(server, prober, source);
+                    round_trip_ms = round_trip_ms.max(measured.unwrap_or_default());
+                }
             }
         }
         Survey {
@@ -155,9 +143,8 @@ impl Surveyor<'_> {
             time: SystemClock::start().unix().get(),
         };
         server.faults.extend(facts.faults(&expected));
-        server
-            .faults
-            .extend(server.name.ipv6_fault(&facts.ipv6_addresses));
+        let ipv6_fault = server.name.ipv6_fault(&facts.ipv6_addresses);
+        server.faults.extend(ipv6_fault);
         server.access = Some((ssh, facts));
         Some(prober)
     }
@@ -168,14 +155,11 @@ impl Survey {
     pub(super) fn faults(&self, is_wanted: impl Fn(&Server) -> bool) -> Vec<String> {
         let servers = self.servers.iter().filter(|it| is_wanted(it));
         let server_faults = servers.flat_map(|it| {
-            it.faults
-                .iter()
-                .map(|fault| format!("{}: {fault}", it.title()))
+            let faults = it.faults.iter();
+            faults.map(|fault| format!("{}: {fault}", it.title()))
         });
-        let nodes = self
-            .servers
-            .iter()
-            .filter(|it| it.is_needed && it.id.is_some());
+        let servers = self.servers.iter();
+        let nodes = servers.filter(|it| it.is_needed && it.id.is_some());
         let nodes = nodes.map(|it| PageServer {
             name: &it.name,
             ipv6_addresses: it.facts().map(|facts| facts.ipv6_addresses.as_slice()),
@@ -188,11 +172,8 @@ impl Survey {
 
 fn login_fault(error: &SshError, user: &str, host: &str) -> String {
     let message = error.to_string();
-    let cause = message
-        .lines()
-        .last()
-        .unwrap_or_default()
-        .trim_end_matches('.');
+    let last_line = message.lines().last().unwrap_or_default();
+    let cause = last_line.trim_end_matches('.');
     match error {
         SshError::Connection(_) => {
             format!(
@@ -232,10 +213,8 @@ fn check_public_ports(server: &mut Server) {
 
 /// Returns the round trip in milliseconds, if a port is open.
 fn check_private_ports(server: &mut Server, prober: &mut Prober, source: &DnsName) -> Option<u64> {
-    let (address, source) = (
-        server.name.address().filter(|_| server.id.is_some())?,
-        &source.text,
-    );
+    let address = server.name.address().filter(|_| server.id.is_some())?;
+    let source = &source.text;
     let mut times = Vec::new();
     for port in probed_ports(server, PRIVATE_PORTS) {
         let old_len = times.len();
