@@ -86,17 +86,11 @@ impl Start<'_> {
             let timeout = FIRST_LEAF_TIMEOUT.saturating_add(
                 TIMEOUT_PER_LEAF.saturating_mul(size.try_into().unwrap_or(u32::MAX)),
             );
-            let answer = connections
-                .one(0, timeout, |channel| {
-                    let requests = requests.clone();
-                    async move {
-                        connection::election_client(channel)
-                            .recover(futures::stream::iter(requests))
-                            .await
-                    }
-                })
-                .await;
-            check_init_answer(connections, answer)?;
+            let answer = connections.one(0, timeout, |channel| {
+                let requests = futures::stream::iter(requests.clone());
+                async move { connection::election_client(channel).recover(requests).await }
+            });
+            check_init_answer(connections, answer.await)?;
         }
         wait_until_started(connections, size, clock).await
     }
@@ -192,15 +186,13 @@ pub async fn retire(
     let request = v1::RetireRequest {
         bundle: Some(bundle::to_wire(bundle)),
     };
-    let answers = connections
-        .all(STATUS_TIMEOUT, |channel| {
-            let request = request.clone();
-            async move { connection::election_client(channel).retire(request).await }
-        })
-        .await;
+    let answers = connections.all(STATUS_TIMEOUT, |channel| {
+        let request = request.clone();
+        async move { connection::election_client(channel).retire(request).await }
+    });
+    let answers = answers.await.into_iter();
     answers
-        .into_iter()
-        .map(|(address, answer)| (address, answer.map(|_| ())))
+        .map(|(address, it)| (address, it.map(drop)))
         .collect()
 }
 
@@ -218,10 +210,8 @@ async fn fetch_members(
         answers.collect::<Result<Vec<_>, _>>()
     };
     // Nodes that were just started may still be opening their databases.
-    let members = poll_until(clock, STARTUP_TIMEOUT, answers)
-        .await?
-        .into_iter();
-    let members = members.map(|status| v1::Member {
+    let answers = poll_until(clock, STARTUP_TIMEOUT, answers).await?;
+    let members = answers.into_iter().map(|status| v1::Member {
         ordinal: status.ordinal,
         name: status.node,
         peer_address: status.peer_address,
@@ -236,9 +226,7 @@ async fn fetch_members(
     if members.len() == nodes.len() && nodes.iter().all(is_named) {
         return Ok(members.into_values().collect());
     }
-    let expected = nodes
-        .iter()
-        .map(|node| format!("{} ({})", node.id, node.ordinal));
+    let expected = nodes.iter().map(|it| format!("{} ({})", it.id, it.ordinal));
     let actual = members
         .values()
         .map(|it| format!("{} ({})", it.name, it.ordinal));

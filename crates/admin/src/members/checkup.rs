@@ -161,10 +161,7 @@ pub fn restartable(view: &View) -> Vec<String> {
     };
     stoppable.retain(|member| !view.node(&member.name).is_ok_and(must_run));
     stoppable.sort_by_key(|member| member.ordinal == leader.status().ordinal);
-    stoppable
-        .into_iter()
-        .map(|member| member.name.clone())
-        .collect()
+    stoppable.iter().map(|it| it.name.clone()).collect()
 }
 
 /// The nodes that a check covers.
@@ -223,13 +220,11 @@ fn check_leader(view: &View) -> Check {
         let remedy = "fix the faults that the other checks name";
         return check("leader", "", (Verdict::Failed, vec![problems]), remedy);
     }
+    let problems = health::leaderless(view).into_iter().collect();
     check(
         "leader",
         format!("{leader_id} leads and has a majority"),
-        (
-            Verdict::Failed,
-            health::leaderless(view).into_iter().collect(),
-        ),
+        (Verdict::Failed, problems),
         if health::awaits_init(view) {
             "if `tally election setup` made this election, run it on its folder again; otherwise run \
              `tally cluster init --key FILE` with an administrator's key"
@@ -244,20 +239,14 @@ fn check_margin(view: &View) -> Check {
     let Ok(leader) = view.leader() else {
         let problems =
             vec!["no leader answers, so it is unknown whether one more node may fail".to_owned()];
-        return check(
-            "margin",
-            "",
-            (Verdict::Failed, problems),
-            "fix the problems above first, and give the addresses of all nodes",
-        );
+        let remedy = "fix the problems above first, and give the addresses of all nodes";
+        return check("margin", "", (Verdict::Failed, problems), remedy);
     };
     let voters = || leader.status().members.iter().filter(|member| member.voter);
     let answering = voters().filter(|it| view::answers(leader.status(), it) && !it.unreached);
     let answering: Vec<&str> = answering.map(|member| member.name.as_str()).collect();
-    let (responding, linked) = (
-        answering.len(),
-        links::largest_linked(view, &answering).len(),
-    );
+    let responding = answering.len();
+    let linked = links::largest_linked(view, &answering).len();
     let (total, needed) = (voters().count(), voters().count() / 2 + 1);
     let impact = if responding < needed || health::blackout(view).is_some() {
         "reporting has stopped"

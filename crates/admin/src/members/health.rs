@@ -77,10 +77,7 @@ pub fn blackout(view: &View) -> Option<String> {
 
 /// The id of a leader that the other nodes follow, and that does not answer at its public address.
 pub fn silent_leader(view: &View) -> Option<&str> {
-    if view
-        .leader()
-        .is_ok_and(|leader| has_leader(leader.status()))
-    {
+    if view.leader().is_ok_and(|it| has_leader(it.status())) {
         return None;
     }
     let knows_leader =
@@ -109,10 +106,8 @@ pub fn leads_silently(view: &View) -> Option<String> {
 
 /// Whether a majority of the voters answers without any problem or warning, and they reach each other.
 pub(super) fn others_can_elect(view: &View) -> bool {
-    let healthy = view.statuses();
-    let healthy: Vec<_> = healthy
-        .filter(|it| it.ready && it.warnings.is_empty())
-        .collect();
+    let is_healthy = |it: &&NodeStatus| it.ready && it.warnings.is_empty();
+    let healthy: Vec<_> = view.statuses().filter(is_healthy).collect();
     let voters = healthy.first().map(|status| view::voters(status));
     let names: Vec<&str> = healthy.iter().map(|it| it.node.as_str()).collect();
     voters.is_some_and(|voters| links::largest_linked(view, &names).len() > voters.len() / 2)
@@ -136,11 +131,10 @@ pub fn silent(view: &View) -> impl Iterator<Item = String> {
 
 /// The sentence for an address at which no node answers, with the node's id if the others know it.
 pub fn not_responding(view: &View, address: &NodeAddress, error: &Trouble) -> String {
-    let name = links::name_at(view, address).map(|name| format!("{name} at "));
-    format!(
-        "{}{address} does not respond: {error}",
-        name.unwrap_or_default()
-    )
+    match links::name_at(view, address) {
+        Some(name) => format!("{name} at {address} does not respond: {error}"),
+        None => format!("{address} does not respond: {error}"),
+    }
 }
 
 /// The faults that a node reports about itself, without those that [`leaderless`] covers or that follow from broken
@@ -183,10 +177,8 @@ pub fn disagreements(view: &View) -> Vec<String> {
     let with_leader = view.statuses().filter(|it| has_leader(it));
     let leaders: BTreeSet<u64> = with_leader.map(|it| it.leader).collect();
     if leaders.len() > 1 {
-        sentences.push(format!(
-            "the nodes name {} different leaders",
-            leaders.len()
-        ));
+        let count = leaders.len();
+        sentences.push(format!("the nodes name {count} different leaders"));
     }
     sentences.extend(contradictions(view));
     let elections: BTreeSet<&str> = view.statuses().map(|it| it.election.as_str()).collect();

@@ -78,13 +78,9 @@ fn cut_off_ids(view: &View) -> BTreeSet<&str> {
 /// Whether probes or new connections between two nodes fail, in either direction.
 fn is_broken(view: &View, one: &str, other: &str) -> bool {
     let fails = |from, to: &str| {
-        let mut members = view
-            .node(from)
-            .into_iter()
-            .flat_map(|it| &it.status().members);
-        members.any(|member| {
-            member.name == to && (member.unreached || !member.connection_error.is_empty())
-        })
+        let node = view.node(from).into_iter();
+        let mut members = node.flat_map(|it| &it.status().members);
+        members.any(|it| it.name == to && (it.unreached || !it.connection_error.is_empty()))
     };
     fails(one, other) || fails(other, one)
 }

@@ -26,10 +26,8 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// which no phone opens, and servers that do not answer. With `is_explicit` they were given as those of the
 /// pages, and it leaves out none.
 pub async fn phones(servers: &[NodeAddress], is_explicit: bool) -> Option<Check> {
-    let servers: Vec<_> = servers
-        .iter()
-        .filter(|it| is_explicit || is_public(it))
-        .collect();
+    let servers = servers.iter().filter(|it| is_explicit || is_public(it));
+    let servers: Vec<_> = servers.collect();
     if servers.is_empty() {
         return None;
     }
@@ -94,8 +92,7 @@ fn refusals<'s>(
             PhoneCheck::NoAnswer if is_explicit => "it does not answer".to_owned(),
             PhoneCheck::Accepted(_) | PhoneCheck::NoAnswer => continue,
         };
-        let servers = by_reason.entry(why).or_default();
-        servers.push(server);
+        by_reason.entry(why).or_default().push(server);
     }
     let reasons = by_reason.into_iter();
     reasons
@@ -108,21 +105,14 @@ type MachineChecks = Vec<(Option<SocketAddr>, PhoneCheck)>;
 
 /// A sentence for each machine that is behind all of several names.
 fn shared_machine_faults(names: &[MachineChecks]) -> impl Iterator<Item = String> {
-    let first_machines = names
-        .first()
-        .filter(|_| names.len() > 1)
-        .into_iter()
-        .flatten();
+    let first_name = names.first().filter(|_| names.len() > 1);
+    let first_machines = first_name.into_iter().flatten();
     let leads_to = |name: &MachineChecks, address| name.iter().any(|(it, _)| *it == Some(address));
     first_machines
         .filter_map(|(address, _)| *address)
         .filter(move |address| names.iter().all(|name| leads_to(name, *address)))
-        .map(|it| {
-            format!(
-                "every address leads to {}, so its failure would block them all",
-                it.ip()
-            )
-        })
+        .map(|address| address.ip())
+        .map(|ip| format!("every address leads to {ip}, so its failure would block them all"))
 }
 
 enum PhoneCheck {
@@ -145,15 +135,11 @@ fn is_public(server: &NodeAddress) -> bool {
 /// A browser may try only one of the machines behind a name, so each must answer.
 async fn check_machines(server: &NodeAddress, trust: &Arc<ClientConfig>) -> MachineChecks {
     let host = host_of(server);
-    let checks = machines_behind(server.as_str())
-        .await
-        .into_iter()
-        .map(|address| async move {
-            (
-                Some(address),
-                check_certificate(host, address, Arc::clone(trust)).await,
-            )
-        });
+    let machines = machines_behind(server.as_str()).await;
+    let checks = machines.into_iter().map(|address| async move {
+        let check = check_certificate(host, address, Arc::clone(trust)).await;
+        (Some(address), check)
+    });
     let checks = join_all(checks).await;
     if checks.is_empty() {
         return vec![(None, PhoneCheck::NoAnswer)];
@@ -173,11 +159,8 @@ pub async fn machines_behind(server: &str) -> Vec<SocketAddr> {
     let machines: BTreeSet<SocketAddr> = addresses.filter(has_route).collect();
     // `localhost` also names ::1, where a server on 127.0.0.1 does not listen.
     let has_ipv4 = machines.iter().any(SocketAddr::is_ipv4);
-    let is_duplicate = |it: &SocketAddr| has_ipv4 && it.ip() == Ipv6Addr::LOCALHOST;
-    machines
-        .into_iter()
-        .filter(|it| !is_duplicate(it))
-        .collect()
+    let is_distinct = |it: &SocketAddr| !has_ipv4 || it.ip() != Ipv6Addr::LOCALHOST;
+    machines.into_iter().filter(is_distinct).collect()
 }
 
 async fn check_certificate(

@@ -108,10 +108,8 @@ impl Controls<'_> {
         while !remaining.is_empty() {
             let view = self.led().await?;
             let leader = view.leader()?.status().node.clone();
-            let next = remaining
-                .iter()
-                .find(|id| **id != leader)
-                .or_else(|| remaining.first());
+            let follower = remaining.iter().find(|id| **id != leader);
+            let next = follower.or_else(|| remaining.first());
             let Some(next) = next.cloned() else { break };
             self.restart_one(&view, &next, restart, other_nodes, &mut on_step)
                 .await?;

@@ -68,16 +68,14 @@ impl View {
         let mut nodes = fetch_statuses(connections, Some(seconds)).await;
         if nodes.iter().any(|(_, answer)| answer.is_err()) {
             // A test may have passed just before that node failed.
-            let tests = nodes
-                .iter_mut()
-                .enumerate()
-                .map(async |(index, (_, answer))| {
-                    if answer.as_ref().is_ok_and(|it| it.path_works == Some(true)) {
-                        let retest =
-                            connections.one(index, TEST_TIMEOUT, |it| fetch_status(it, Some(0)));
-                        *answer = retest.await.map(connection::read_status);
-                    }
-                });
+            let answers = nodes.iter_mut().enumerate();
+            let tests = answers.map(async |(index, (_, answer))| {
+                if answer.as_ref().is_ok_and(|it| it.path_works == Some(true)) {
+                    let retest =
+                        connections.one(index, TEST_TIMEOUT, |it| fetch_status(it, Some(0)));
+                    *answer = retest.await.map(connection::read_status);
+                }
+            });
             join_all(tests).await;
         }
         View { nodes }
@@ -121,14 +119,10 @@ impl View {
     /// The node that claims to lead. If two do, it is the one that more nodes name as the leader, and
     /// then the one with the later term, because the other has not heard of it yet.
     pub fn leader(&self) -> Result<RespondingNode<'_>, Error> {
-        let leaders = self
-            .responding()
-            .filter(|node| node.status().role == "leader");
+        let leaders = self.responding().filter(|it| it.status().role == "leader");
         let follower_count = |leader: &RespondingNode<'_>| {
             let ordinals = self.statuses().map(|status| status.leader);
-            ordinals
-                .filter(|ordinal| *ordinal == leader.status().ordinal)
-                .count()
+            ordinals.filter(|it| *it == leader.status().ordinal).count()
         };
         let leader = leaders.max_by_key(|node| (follower_count(node), node.status().term));
         leader.ok_or_else(|| {

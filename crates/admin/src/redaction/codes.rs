@@ -15,18 +15,16 @@ const SPACED_LENGTHS: [usize; 5] = [4, 4, 4, 4, 2];
 pub(super) fn redact(line: &str) -> Cow<'_, str> {
     let words: Vec<&str> = line.split_inclusive(|c: char| !is_word_char(c)).collect();
     let mut is_secret = vec![false; words.len()];
-    for (index, tail) in (0..words.len()).map(|index| (index, words.get(index..))) {
-        let remaining = tail.unwrap_or_default();
+    for index in 0..words.len() {
+        let remaining = words.get(index..).unwrap_or_default();
         let length = match remaining.first().map(|word| trim_word(word)) {
             Some(word) if is_code(word) || is_key_chunk(word) => 1,
             Some(_) if is_spaced_code(remaining) => SPACED_LENGTHS.len(),
             Some(_) | None => 0,
         };
-        is_secret
-            .iter_mut()
-            .skip(index)
-            .take(length)
-            .for_each(|mark| *mark = true);
+        for mark in is_secret.iter_mut().skip(index).take(length) {
+            *mark = true;
+        }
     }
     if !is_secret.contains(&true) {
         return Cow::Borrowed(line);
@@ -56,17 +54,8 @@ fn is_spaced_code(words: &[&str]) -> bool {
     let Some(words) = words.get(..SPACED_LENGTHS.len()) else {
         return false;
     };
-    let fits = words
-        .iter()
-        .zip(SPACED_LENGTHS)
-        .all(|(word, length)| trim_word(word).len() == length);
-    fits && is_code(
-        &words
-            .iter()
-            .map(|word| trim_word(word))
-            .collect::<Vec<_>>()
-            .join("-"),
-    )
+    let words: Vec<&str> = words.iter().map(|word| trim_word(word)).collect();
+    words.iter().map(|word| word.len()).eq(SPACED_LENGTHS) && is_code(&words.join("-"))
 }
 
 /// A group of a typed key: four symbols and their check symbol, as they are printed.

@@ -23,13 +23,9 @@ pub(super) fn redact(line: &str) -> Cow<'_, str> {
     }
     let host_end = link.find(['/', '?', '#']).unwrap_or(link.len());
     let (user_and_host, path) = link.split_at_checked(host_end).unwrap_or_default();
-    let host = user_and_host
-        .rsplit_once('@')
-        .map_or(user_and_host, |(_, host)| host);
-    let user = if host.len() < user_and_host.len() {
-        [PLACEHOLDER, "@"].concat()
-    } else {
-        String::new()
+    let (user, host) = match user_and_host.rsplit_once('@') {
+        Some((_, host)) => ([PLACEHOLDER, "@"].concat(), host),
+        None => (String::new(), user_and_host),
     };
     let path = match path {
         "" | "/" => path.to_owned(),

@@ -88,11 +88,8 @@ pub(super) fn redact<'l>(line: &'l str, block: &mut SecretBlock) -> Cow<'l, str>
             rest = after;
             continue;
         };
-        let value_length = value.length(quote);
-        let (secret, remainder) = value
-            .text
-            .split_at_checked(value_length)
-            .unwrap_or_default();
+        let length = value.length(quote);
+        let (secret, remainder) = value.text.split_at_checked(length).unwrap_or_default();
         if secret.is_empty() || secret.starts_with(['|', '>', '[', '{']) {
             block.0 = Some(indentation(line));
         }
@@ -150,15 +147,9 @@ enum Terminator {
 /// The text between a name and its secret, and the secret; `None` if the name has no value, or no secret
 /// one.
 fn find_secret<'t>(name: &str, quote: &str, after: &'t str) -> Option<(&'t str, Value<'t>)> {
-    let split = |value: &'t str, terminator| {
-        let between = after.get(..after.len().saturating_sub(value.len()))?;
-        Some((
-            between,
-            Value {
-                text: value,
-                terminator,
-            },
-        ))
+    let split = |text: &'t str, terminator| {
+        let between = after.get(..after.len().saturating_sub(text.len()))?;
+        Some((between, Value { text, terminator }))
     };
     let spaced = after.trim_start_matches([' ', '\t']);
     if SCHEMES.contains(&name) && spaced.len() < after.len() {
@@ -183,19 +174,13 @@ fn find_secret<'t>(name: &str, quote: &str, after: &'t str) -> Option<(&'t str, 
     let quote_char = unescaped.chars().next().filter(|c| matches!(c, '"' | '\''));
     if let Some(quote_char) = quote_char {
         let text = unescaped.strip_prefix(quote_char).unwrap_or_default();
-        return split(
-            text,
-            Terminator::Quote(quote_char, value.len().saturating_sub(unescaped.len())),
-        );
+        let escapes = value.len().saturating_sub(unescaped.len());
+        return split(text, Terminator::Quote(quote_char, escapes));
     }
-    split(
-        value,
-        if unquoted.is_some() {
-            Terminator::Element
-        } else {
-            Terminator::Line
-        },
-    )
+    match unquoted {
+        Some(_) => split(value, Terminator::Element),
+        None => split(value, Terminator::Line),
+    }
 }
 
 impl Value<'_> {
