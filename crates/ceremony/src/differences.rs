@@ -18,12 +18,8 @@ pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
     diff_fields(before, after, &mut lines);
     diff_lists(&before.keys, &after.keys, describe_person, &mut lines);
     diff_nodes(before, after, &mut lines);
-    diff_lists(
-        &before.witnesses,
-        &after.witnesses,
-        describe_witness,
-        &mut lines,
-    );
+    let (old, new) = (&before.witnesses, &after.witnesses);
+    diff_lists(old, new, describe_witness, &mut lines);
     lines
 }
 

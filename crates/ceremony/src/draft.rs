@@ -152,9 +152,7 @@ pub(super) fn build_draft(
         recovered: None,
         lost: Vec::new(),
         authority: authority_of(parts),
-        keys: sorted(&parts.people, |person| {
-            format!("{} {}", person.role, person.key)
-        }),
+        keys: sorted(&parts.people, |it| format!("{} {}", it.role, it.key)),
         nodes: sorted(&parts.nodes, |node| node.ordinal),
         spares: sorted(&parts.spares, |node| node.ordinal),
         witnesses: sorted(&parts.witnesses, |witness| witness.id.clone()),
@@ -260,10 +258,7 @@ fn check_roll(parts: &Parts) -> Result<(), Error> {
 }
 
 fn authority_of(parts: &Parts) -> Authority {
-    let members = parts
-        .people
-        .iter()
-        .filter(|person| person.role == Role::Authority);
+    let members = parts.people.iter().filter(|it| it.role == Role::Authority);
     let names: BTreeSet<_> = members.map(|person| person.key.name().clone()).collect();
     Authority {
         threshold: parts.threshold,
@@ -282,22 +277,15 @@ fn sorted<T: Clone, K: Ord>(list: &[T], key: impl Fn(&T) -> K) -> Vec<T> {
 pub fn check_files(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Result<(), Error> {
     let file_text = |what: &str, hash: &Hash| {
         let bytes = files.get(hash).filter(|bytes| sha256(bytes) == *hash);
-        bytes
-            .and_then(|bytes| std::str::from_utf8(bytes).ok())
-            .ok_or_else(|| {
-                Error::File(format!(
-                    "the {what} file is missing from the manifest's folder"
-                ))
-            })
+        let text = bytes.and_then(|bytes| std::str::from_utf8(bytes).ok());
+        let missing = || format!("the {what} file is missing from the manifest's folder");
+        text.ok_or_else(|| Error::File(missing()))
     };
     let file_error = |what: &str, why: String| Error::File(format!("the {what} file: {why}"));
-    if file_text("receipt policy", &manifest.receipt_policy)?
-        != Policy::receipt_for(manifest).to_string()
-    {
-        return Err(file_error(
-            "receipt policy",
-            "it is not the majority of the nodes".into(),
-        ));
+    let receipt_policy = file_text("receipt policy", &manifest.receipt_policy)?;
+    if receipt_policy != Policy::receipt_for(manifest).to_string() {
+        let why = "it is not the majority of the nodes";
+        return Err(file_error("receipt policy", why.into()));
     }
     if !Policy::is_final_file(manifest, file_text("final policy", &manifest.final_policy)?) {
         let why = "it is not the strong quorum and an outside witness";
@@ -314,10 +302,8 @@ pub fn check_files(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Resu
         ("roll", roll.line_count(), manifest.roll.count),
     ] {
         if to_u64(actual) != stated {
-            return Err(file_error(
-                what,
-                format!("it has {actual} lines, the manifest says {stated}"),
-            ));
+            let why = format!("it has {actual} lines, the manifest says {stated}");
+            return Err(file_error(what, why));
         }
     }
     Ok(())

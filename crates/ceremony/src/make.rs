@@ -252,10 +252,8 @@ pub fn make_units(
 
 fn make_nodes(plan: &Plan, random: &mut impl Random) -> Result<Vec<NodeKeys>, Error> {
     let log = make_log_key(&plan.origin, random);
-    plan.nodes
-        .iter()
-        .map(|node| make_node_of(&log, node, random))
-        .collect()
+    let nodes = plan.nodes.iter();
+    nodes.map(|it| make_node_of(&log, it, random)).collect()
 }
 
 /// Makes the key of the log of this origin, which each of its nodes and spares gets.
@@ -313,11 +311,8 @@ pub fn make_roll(units: &BTreeMap<UnitId, UnitKeys>) -> Result<Roll, Error> {
             hash: b64::encode_hash(&voucher.hash(unit)),
         });
         for kind in key_entries.chain(vouchers) {
-            roll.insert(RollEntry {
-                unit: unit.clone(),
-                kind,
-            })
-            .map_err(Error::Roll)?;
+            let unit = unit.clone();
+            roll.insert(RollEntry { unit, kind }).map_err(Error::Roll)?;
         }
     }
     Ok(roll)

@@ -79,12 +79,8 @@ impl NodePlan {
     pub fn on_loopback(count: u16, base_port: u16) -> Option<Vec<NodePlan>> {
         let node_plan = |number: u16| {
             let first_port = base_port.checked_add(number.checked_sub(1)?.checked_mul(10)?)?;
-            let port = |offset: u16| {
-                Some(SocketAddr::from((
-                    [127, 0, 0, 1],
-                    first_port.checked_add(offset)?,
-                )))
-            };
+            let address = |port| SocketAddr::from(([127, 0, 0, 1], port));
+            let port = |offset: u16| first_port.checked_add(offset).map(address);
             NodePlan::numbered('n', u64::from(number), [port(0)?, port(1)?, port(2)?])
         };
         (count > 0 && base_port > 0).then(|| (1..=count).map(node_plan).collect())?

@@ -29,10 +29,8 @@ pub fn names_of(manifest: &Manifest) -> Names {
 /// What the live election would share with the rehearsal, as texts. The list must be empty.
 pub fn carried_over(rehearsal: &[Version], live: &Made) -> Vec<String> {
     let mut shared_items = BTreeSet::new();
-    let live_ids = Identities::new(
-        &live.content,
-        &Roll::parse(&live.files.roll).unwrap_or_default(),
-    );
+    let live_roll = Roll::parse(&live.files.roll).unwrap_or_default();
+    let live_ids = Identities::new(&live.content, &live_roll);
     for version in rehearsal {
         let manifest = version.manifest();
         if manifest.header.election == live.content.header.election {
@@ -45,10 +43,8 @@ pub fn carried_over(rehearsal: &[Version], live: &Made) -> Vec<String> {
             shared_items.insert("the manifest itself".to_owned());
         }
         let old = Identities::new(manifest, version.roll());
-        let keys = live_ids
-            .keys
-            .iter()
-            .filter(|(key, _)| old.keys.iter().any(|(old, _)| old == key));
+        let keys = live_ids.keys.iter();
+        let keys = keys.filter(|(key, _)| old.keys.iter().any(|(old, _)| old == key));
         shared_items.extend(keys.map(|(_, name)| format!("the key of {name}")));
         let vouchers = live_ids.vouchers.intersection(&old.vouchers);
         shared_items.extend(vouchers.map(|(unit, _)| format!("a voucher of {unit}")));

@@ -59,16 +59,12 @@ pub fn recovering<L: AsRef<[u8]>>(
     }
     let text = before.text();
     let size = frontier.size();
-    let lost = |version: &&receipt::Version| {
+    let is_lost = |version: &&receipt::Version| {
         let is_after_leaves = version.leaf().is_some_and(|leaf| leaf.get() >= size.get());
         is_after_leaves && version.manifest().origin == before.origin
     };
-    let mut lost: Vec<_> = election
-        .versions()
-        .iter()
-        .filter(lost)
-        .map(|version| *version.hash())
-        .collect();
+    let lost = election.versions().iter().filter(is_lost);
+    let mut lost: Vec<_> = lost.map(|version| *version.hash()).collect();
     lost.sort_by_key(note::b64::encode_hash);
     let mut manifest = Manifest {
         header: Header {
@@ -110,8 +106,7 @@ pub fn restored_keys<L: AsRef<[u8]>>(before: &Manifest, leaves: &[L]) -> Vec<Per
 /// The people of headquarters, including those who were enrolled after the last version. Each of these
 /// takes the place of the person whom they replaced. A revoked key may stay listed: that does not make it
 /// valid again, and each role needs enough people.
-fn apply_enrolments(listed_keys: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<PersonKey> {
-    let mut people = listed_keys;
+fn apply_enrolments(mut people: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<PersonKey> {
     for enrol in enrolments {
         let Place::Role(role) = enrol.place else {
             continue;

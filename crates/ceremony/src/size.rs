@@ -38,10 +38,8 @@ pub fn check_units(roster: &Roster, election: &str, vouchers: u8) -> Result<(), 
         // `<id> a <election>/<id>/a+<key id>+<key>` and `<id> v <hash>`
         3 * (2 * id_bytes + election.len() + 61) + usize::from(vouchers) * (id_bytes + 48)
     });
-    check_bytes(
-        roster.unit_count(),
-        roster.to_string().len() + roll_bytes.sum::<usize>(),
-    )
+    let bytes = roster.to_string().len() + roll_bytes.sum::<usize>();
+    check_bytes(roster.unit_count(), bytes)
 }
 
 /// Refuses a roster and a roll with this many bytes.
@@ -77,10 +75,8 @@ pub fn check_size(rules: &Rules) -> Result<(), Error> {
         return Ok(());
     }
     let groups = rules.groups().len();
-    match (1..columns)
-        .rev()
-        .find(|columns| fits_in_note(longest_note(rules, *columns)))
-    {
+    let fits = |columns: &usize| fits_in_note(longest_note(rules, *columns));
+    match (1..columns).rev().find(fits) {
         Some(fit) if rules.award().is_none() => Err(Error::TooManyColumns {
             groups,
             columns,
@@ -112,10 +108,8 @@ fn check_totals(rules: &Rules) -> Result<(), Error> {
     // `row <group> <sum>… <sum>/1`
     let sum_bytes = (rules.form().columns().len() + 1) * (1 + SUM_DIGITS);
     let rows = rules.groups().iter();
-    let bytes = HEADER_BYTES
-        + rows
-            .map(|group| 4 + group.id.as_str().len() + sum_bytes + 3)
-            .sum::<usize>();
+    let row_bytes = rows.map(|group| 4 + group.id.as_str().len() + sum_bytes + 3);
+    let bytes = HEADER_BYTES + row_bytes.sum::<usize>();
     if bytes <= Limits::MANIFEST.bytes {
         return Ok(());
     }
@@ -136,30 +130,17 @@ fn longest_note(rules: &Rules, columns: usize) -> (usize, usize) {
     } else {
         MAX_COUNT
     };
-    let left_out: Vec<_> = rules
-        .form()
-        .columns()
-        .iter()
-        .skip(columns)
-        .map(|column| column.id)
-        .collect();
-    let cells = rules
-        .cells()
-        .filter(|cell| !left_out.contains(&cell.column));
+    let left_out = rules.form().columns().iter().skip(columns);
+    let left_out: Vec<_> = left_out.map(|column| column.id).collect();
+    let cells = rules.cells().filter(|it| !left_out.contains(&it.column));
     let evidence = MediaType::parse("image/of-a-sheet-by-mail").map(|media_type| Evidence {
         hash: merkle::sha256(b""),
         media_type,
         bytes: MAX_COUNT,
     });
+    let ties = longest_tie(rules).into_iter().cycle().take(MAX_TIES);
     let figures = Figures {
-        worksheet: Worksheet::new(
-            cells.map(|cell| (cell, count)),
-            longest_tie(rules)
-                .into_iter()
-                .cycle()
-                .take(MAX_TIES)
-                .collect(),
-        ),
+        worksheet: Worksheet::new(cells.map(|cell| (cell, count)), ties.collect()),
         evidence: evidence.into_iter().cycle().take(MAX_EVIDENCE).collect(),
     }
     .to_string();
@@ -170,15 +151,8 @@ fn longest_note(rules: &Rules, columns: usize) -> (usize, usize) {
 /// The longest game of chance, between all groups. An election that only counts votes has none.
 fn longest_tie(rules: &Rules) -> Option<Tie> {
     rules.award()?;
-    let groups: Vec<GroupId> = rules
-        .groups()
-        .iter()
-        .map(|group| group.id.clone())
-        .collect();
-    let longest_id = groups
-        .iter()
-        .max_by_key(|group| group.as_str().len())?
-        .clone();
+    let groups: Vec<GroupId> = rules.groups().iter().map(|it| it.id.clone()).collect();
+    let longest_id = groups.iter().max_by_key(|id| id.as_str().len())?.clone();
     Tie::new(TieKind::Reduce, groups, longest_id, Chance::Straws).ok()
 }
 

@@ -28,10 +28,8 @@ pub struct Successor {
 impl Successor {
     /// The name of its files: the version, then each node with its spare.
     pub fn name(&self) -> String {
-        let swaps = self
-            .swaps
-            .iter()
-            .map(|(old_node, spare)| format!("-{old_node}-by-{spare}"));
+        let swaps = self.swaps.iter();
+        let swaps = swaps.map(|(old_node, spare)| format!("-{old_node}-by-{spare}"));
         std::iter::once(self.content.version.to_string())
             .chain(swaps)
             .collect()

@@ -208,13 +208,10 @@ pub fn write_node(
     };
     make_folder(folder)?;
     write_key(&folder.join("log.key"), &keys.log)?;
-    write_secret_file(
-        &folder.join("cosigner.key"),
-        &format!("{}\n", keys.cosigner.to_secret_text()),
-    )?;
-    let api = desk
-        .authority
-        .api(&name, &[plan.api.ip().to_string()], now)?;
+    let cosigner = format!("{}\n", keys.cosigner.to_secret_text());
+    write_secret_file(&folder.join("cosigner.key"), &cosigner)?;
+    let hosts = [plan.api.ip().to_string()];
+    let api = desk.authority.api(&name, &hosts, now)?;
     let peer = desk.authority.peer(&name, now)?;
     for (kind, pair) in [("api", api), ("peer", peer)] {
         write_file(&folder.join(format!("{kind}.crt")), pair.certificate)?;
@@ -280,12 +277,8 @@ listen = "{operations}"
 fn env_file_text(made: &Made, folder: &Path) -> String {
     let folder = std::path::absolute(folder).unwrap_or_else(|_| folder.to_owned());
     let path = |name: &str| shell_quote(&folder.join(name).display().to_string());
-    let nodes: Vec<String> = made
-        .plan
-        .nodes
-        .iter()
-        .map(|node| node.api.to_string())
-        .collect();
+    let nodes = made.plan.nodes.iter();
+    let nodes: Vec<String> = nodes.map(|node| node.api.to_string()).collect();
     format!(
         "export TALLY_NODES={}\nexport TALLY_BUNDLE={}\nexport TALLY_FINGERPRINT={}\n\
          export TALLY_CA={}\nexport TALLY_OUTBOX={}\n",

@@ -77,11 +77,8 @@ impl Authority {
     /// Makes a new authority.
     pub fn new(election: &ElectionId, now: UnixSeconds) -> Result<Authority, Error> {
         let key = KeyPair::generate()?;
-        let mut params = params(
-            &format!("Tally development authority for {election}"),
-            now,
-            CA_DAYS,
-        );
+        let name = format!("Tally development authority for {election}");
+        let mut params = params(&name, now, CA_DAYS);
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         let certificate = params.self_signed(&key)?.pem();
@@ -225,19 +222,9 @@ pub fn describe(pem: &str) -> Result<Description, Error> {
         x509_parser::pem::parse_x509_pem(pem.as_bytes()).map_err(|_| Error::NotACertificate)?;
     let (_, certificate) =
         X509Certificate::from_der(&block.contents).map_err(|_| Error::NotACertificate)?;
-    let names = certificate
-        .subject_alternative_name()
-        .ok()
-        .flatten()
-        .map(|extension| {
-            extension
-                .value
-                .general_names
-                .iter()
-                .map(general_name)
-                .collect()
-        })
-        .unwrap_or_default();
+    let extension = certificate.subject_alternative_name().ok().flatten();
+    let names = extension.iter().flat_map(|it| &it.value.general_names);
+    let names = names.map(general_name).collect();
     let time = |seconds: i64| {
         jiff::Timestamp::from_second(seconds)
             .map_or_else(|_| seconds.to_string(), |t| t.to_string())
