@@ -68,10 +68,8 @@ impl History {
         for (node, (_, status)) in snapshot.nodes.iter().zip(&snapshot.view.nodes) {
             if let Ok(status) = status {
                 let flush = node.activity.as_ref().map(|it| it.flush_microseconds);
-                let last_flush = self
-                    .last_answers
-                    .get(&node.name)
-                    .and_then(|it| it.flush_microseconds);
+                let previous = self.last_answers.get(&node.name);
+                let last_flush = previous.and_then(|it| it.flush_microseconds);
                 let last_answer = LastAnswer {
                     unix_seconds: snapshot.now,
                     was_leader: status.role == "leader",

@@ -89,14 +89,9 @@ impl Members {
                 .insert(voter.api_address.clone(), voter.name.clone());
             let is_its_address =
                 |it: &&NodeAddress| self.names.get(it.as_str()) == Some(&voter.name);
-            let configured = self
-                .configured
-                .iter()
-                .find(is_its_address)
-                .filter(|_| is_complete);
-            configured
-                .cloned()
-                .or_else(|| voter.api_address.parse().ok())
+            let configured = self.configured.iter().find(is_its_address);
+            let configured = configured.filter(|_| is_complete).cloned();
+            configured.or_else(|| voter.api_address.parse().ok())
         });
         addresses.collect()
     }

@@ -83,10 +83,8 @@ impl Observer {
 
     /// Asks all targets at once. That takes some seconds if one does not answer.
     pub async fn poll(&mut self, canary: Option<TestReports>) -> Arc<Health> {
-        let is_due = self
-            .external
-            .as_ref()
-            .is_none_or(|(at, _)| at.elapsed() >= PROBE_INTERVAL);
+        let last_probe = self.external.as_ref();
+        let is_due = last_probe.is_none_or(|(at, _)| at.elapsed() >= PROBE_INTERVAL);
         let probing = is_due.then(|| Box::pin(probe_external(&self.browser, &self.targets)));
         let fetching = Box::pin(self.members.fetch());
         let ((view, nodes), probed) = futures::join!(fetching, OptionFuture::from(probing));
@@ -113,13 +111,9 @@ impl Observer {
 async fn probe_external(browser: &Browser, targets: &Targets) -> ExternalChecks {
     let [first, second] = &targets.addresses;
     let probe = |site| OptionFuture::from(Option::as_ref(site).map(|it| browser.probe_address(it)));
-    let results = OptionFuture::from(targets.readers.as_ref().map(|it| browser.results_age(it)));
-    let certificates = OptionFuture::from(
-        targets
-            .readers
-            .as_ref()
-            .map(|it| browser.certificates_at(it)),
-    );
+    let readers = targets.readers.as_ref();
+    let results = OptionFuture::from(readers.map(|it| browser.results_age(it)));
+    let certificates = OptionFuture::from(readers.map(|it| browser.certificates_at(it)));
     let (first, second, results, readers_probe) =
         futures::join!(probe(first), probe(second), results, certificates);
     ExternalChecks {

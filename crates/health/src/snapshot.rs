@@ -117,10 +117,8 @@ impl Snapshot {
     pub(crate) fn activities(&self) -> impl Iterator<Item = (&NodeStatus, &NodeActivity)> {
         let nodes = self.view.responding();
         nodes.filter_map(|node| {
-            Some((
-                node.status(),
-                self.nodes.get(node.index)?.activity.as_ref()?,
-            ))
+            let activity = self.nodes.get(node.index)?.activity.as_ref()?;
+            Some((node.status(), activity))
         })
     }
 

@@ -29,11 +29,8 @@ impl fmt::Display for Health {
         }
         let now = self.charts.minutes.last();
         let progress = self.progress.map(|it| {
-            format!(
-                "{} of {}",
-                with_commas(&it.reported),
-                with_commas(&it.precincts)
-            )
+            let reported = with_commas(&it.reported);
+            format!("{reported} of {}", with_commas(&it.precincts))
         });
         let figure = |figure: Option<u64>| figure.map(|it| with_commas(&it));
         writeln!(f)?;
@@ -63,10 +60,6 @@ fn write_section(f: &mut fmt::Formatter<'_>, title: &str, rows: &[Row]) -> fmt::
 }
 
 fn write_row(f: &mut fmt::Formatter<'_>, name: &str, badge: Badge, message: &str) -> fmt::Result {
-    writeln!(
-        f,
-        "  {name:<21} {} {:<16} {message}",
-        badge.state.mark(),
-        badge.label
-    )
+    let (mark, label) = (badge.state.mark(), badge.label);
+    writeln!(f, "  {name:<21} {mark} {label:<16} {message}")
 }

@@ -43,11 +43,8 @@ pub(super) fn check_expiry(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
         for machine in machines(address) {
             let remaining = machine.expiry.map(|it| it.saturating_sub(snapshot.now));
             if let Some(remaining) = remaining.filter(|remaining| *remaining < MIN_VALID_SECONDS) {
-                let (site, machine, remaining) = (
-                    &address.site,
-                    machine_name(machine),
-                    duration_text(remaining),
-                );
+                let (site, machine) = (&address.site, machine_name(machine));
+                let remaining = duration_text(remaining);
                 let message =
                     format!("the certificate of {site} on {machine} expires in {remaining}");
                 diagnosis.add("TallyAddressCertificateExpiring", &message);
@@ -72,13 +69,9 @@ fn row(name: String, position: &str, address: &AddressProbe, diagnosis: &mut Dia
             continue;
         };
         diagnosis.worsen(Impact::SomeCannotOpen);
-        diagnosis.add(
-            RUNBOOK,
-            &format!(
-                "{subject} does not open on {}: {fault}",
-                machine_name(machine)
-            ),
-        );
+        let machine = machine_name(machine);
+        let message = format!("{subject} does not open on {machine}: {fault}");
+        diagnosis.add(RUNBOOK, &message);
     }
     match up_count {
         0 => State::Failed

@@ -20,10 +20,8 @@ pub(super) fn refusals_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Ro
     let Some(answers) = snapshot.last_minute() else {
         return Badge::NOT_CHECKED.row(NAME, "no node has sent its counts");
     };
-    let refused = answers
-        .refusals
-        .values()
-        .fold(0_u64, |sum, it| sum.saturating_add(*it));
+    let counts = answers.refusals.values().copied();
+    let refused = counts.fold(0, u64::saturating_add);
     let total = refused.saturating_add(answers.receipts);
     // A change of leader leaves some calls without an answer, and their pages get a receipt at the next attempt.
     if answers.unanswered >= MIN_REFUSALS
@@ -46,10 +44,8 @@ pub(super) fn refusals_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Ro
     match commonest {
         Some((code, _)) if refused >= MIN_REFUSALS && refused > answers.receipts => {
             diagnosis.worsen(Impact::Refused);
-            diagnosis.add(
-                "TallyReportsRefused",
-                &format!("{message} were refusals, most with the code \"{code}\""),
-            );
+            let problem = format!("{message} were refusals, most with the code \"{code}\"");
+            diagnosis.add("TallyReportsRefused", &problem);
             State::Failed.badge("Too many").row(NAME, message)
         }
         Some(_) => Badge::GOOD.row(NAME, message),
@@ -63,10 +59,8 @@ pub(super) fn check_stall(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
         .map(|(_, it)| it)
         .max_by_key(|it| it.stalled_seconds);
     if let Some(activity) = longest.filter(|it| it.stalled_seconds > STALLED_SECONDS) {
-        let missing = counted(
-            activity.precincts.saturating_sub(activity.reported),
-            "precinct",
-        );
+        let missing = activity.precincts.saturating_sub(activity.reported);
+        let missing = counted(missing, "precinct");
         let message = format!(
             "reports are overdue: {missing} are missing, and none has come for at least {}",
             duration_text(activity.stalled_seconds)
@@ -96,22 +90,17 @@ pub(super) fn queue_rows(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Vec<
 
 fn queue_row(noun: &str, queue: Option<Queue>, max_seconds: u64, diagnosis: &mut Diagnosis) -> Row {
     let queue = queue.unwrap_or_default();
-    let (name, oldest) = (
-        counted(queue.waiting, noun),
-        duration_text(queue.oldest_seconds),
-    );
+    let name = counted(queue.waiting, noun);
+    let oldest = duration_text(queue.oldest_seconds);
+    let message = format!("the oldest for {oldest}");
     if queue.oldest_seconds > max_seconds {
-        diagnosis.add(
-            "TallyQueueUnattended",
-            &format!("a {noun} has waited at headquarters for {oldest}"),
-        );
-        return State::Warning
-            .badge("Add people")
-            .row(name, format!("the oldest for {oldest}"));
+        let problem = format!("a {noun} has waited at headquarters for {oldest}");
+        diagnosis.add("TallyQueueUnattended", &problem);
+        return State::Warning.badge("Add people").row(name, message);
     }
     match queue.oldest_seconds {
         0 => Badge::GOOD.row(name, ""),
-        _ => Badge::GOOD.row(name, format!("the oldest for {oldest}")),
+        _ => Badge::GOOD.row(name, message),
     }
 }
 
@@ -121,9 +110,7 @@ fn mailbox_row(desks: &Desks, diagnosis: &mut Diagnosis) -> Option<Row> {
     if unread_seconds <= MAILBOX_SECONDS {
         return Some(Badge::GOOD.row("Mailbox", message));
     }
-    diagnosis.add(
-        "TallyMailboxUnread",
-        &format!("the mailbox of photographs has been {message}"),
-    );
+    let problem = format!("the mailbox of photographs has been {message}");
+    diagnosis.add("TallyMailboxUnread", &problem);
     Some(State::Warning.badge("Unread").row("Mailbox", message))
 }

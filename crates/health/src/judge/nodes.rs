@@ -57,11 +57,8 @@ pub(super) fn judge(
     }
     if let Some(culprit) = culprit {
         // The other faults of the nodes follow from this one, and their runbooks would lead elsewhere.
-        return snapshot
-            .nodes
-            .iter()
-            .map(|it| outage_card(it, culprit))
-            .collect();
+        let nodes = snapshot.nodes.iter();
+        return nodes.map(|it| outage_card(it, culprit)).collect();
     }
     let mut peer_only = 0;
     let mut cards = Vec::new();
@@ -86,15 +83,11 @@ pub(super) fn judge(
 
 fn outage_card(node: &NodeSnapshot, culprit: &str) -> NodeCard {
     let (badge, line) = if node.name == culprit {
-        (
-            State::Failed.badge("Stop this node"),
-            "It leads and gets no work done",
-        )
+        let badge = State::Failed.badge("Stop this node");
+        (badge, "It leads and gets no work done")
     } else {
-        (
-            State::Warning.badge("Waits"),
-            "It gets no receipts from the leader",
-        )
+        let badge = State::Warning.badge("Waits");
+        (badge, "It gets no receipts from the leader")
     };
     NodeCard {
         name: node.name.clone(),
@@ -123,11 +116,8 @@ pub(super) fn path_row(view: &View) -> Row {
         let names: Vec<&str> = nodes.map(|it| it.node.as_str()).collect();
         names.join(", ")
     };
-    let (failed, untested, passed) = (
-        nodes_with(false),
-        health::not_tested(view).join(", "),
-        nodes_with(true),
-    );
+    let (failed, passed) = (nodes_with(false), nodes_with(true));
+    let untested = health::not_tested(view).join(", ");
     if !failed.is_empty() {
         State::Failed
             .badge("Fails")
@@ -157,10 +147,8 @@ fn responding_card(
         (true, "leader") => State::Good.badge("Leads"),
         (true, _) => State::Good.badge("Follows"),
     };
-    let flush = history
-        .last_answers
-        .get(&node.name)
-        .and_then(|it| it.flush_microseconds);
+    let last_answer = history.last_answers.get(&node.name);
+    let flush = last_answer.and_then(|it| it.flush_microseconds);
     let flush = flush.map(|microseconds| microseconds.div_ceil(1_000));
     let disk = [
         flush.map(|milliseconds| format!("Disk flushes in {milliseconds} ms")),
@@ -227,15 +215,11 @@ fn unreachable_card(
     diagnosis: &mut Diagnosis,
 ) -> NodeCard {
     let (name, last_answer) = (node.name.clone(), history.last_answers.get(&node.name));
-    let silence = last_answer.map_or_else(
-        || "does not answer".to_owned(),
-        |it| {
-            format!(
-                "has not answered for {}",
-                duration_text(snapshot.now.saturating_sub(it.unix_seconds))
-            )
-        },
-    );
+    let silent_seconds = last_answer.map(|it| snapshot.now.saturating_sub(it.unix_seconds));
+    let silence = match silent_seconds {
+        Some(seconds) => format!("has not answered for {}", duration_text(seconds)),
+        None => "does not answer".to_owned(),
+    };
     let error = failure.to_string();
     let cause = match error.to_lowercase() {
         it if it.contains("refused") => {
@@ -245,17 +229,12 @@ fn unreachable_card(
         _ if has_just_stopped(node, history) => "the cause is not known yet".to_owned(),
         _ => "the node is frozen, or its machine is off or cut off".to_owned(),
     };
-    diagnosis.add_for_node(
-        Some(&name),
-        "TallyNodeDown",
-        &format!("{name} {silence}: {cause}"),
-    );
+    let message = format!("{name} {silence}: {cause}");
+    diagnosis.add_for_node(Some(&name), "TallyNodeDown", &message);
     let last_heard = last_answer.map(|it| {
         let role = if it.was_leader { ", when it led" } else { "" };
-        format!(
-            "Last heard at {}{role}",
-            time(it.unix_seconds, &history.zone(), "%-I:%M %p")
-        )
+        let time = time(it.unix_seconds, &history.zone(), "%-I:%M %p");
+        format!("Last heard at {time}{role}")
     });
     let leader = snapshot.view.leader().ok().filter(|it| it.status().ready);
     let successor = leader.filter(|_| last_answer.is_some_and(|it| it.was_leader));
@@ -303,13 +282,12 @@ fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
 
 /// The checks of `tally doctor` that warn before a node fails.
 fn add_early_warnings(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
+    let view = &snapshot.view;
     let is_listed = |cause| {
-        snapshot
-            .view
-            .statuses()
+        view.statuses()
             .any(|it| faults::find(it, &[cause]).is_some())
     };
-    for check in checkup::run(&snapshot.view, UnixSeconds::new(snapshot.now)) {
+    for check in checkup::run(view, UnixSeconds::new(snapshot.now)) {
         let runbook = match (check.check, check.verdict) {
             (_, Verdict::Passed) => continue,
             ("clocks", _) if !is_listed(Cause::ClockDiffers) => "TallyNodeUnwell",
@@ -335,10 +313,8 @@ fn judge_majority(view: &View, peer_only: usize, diagnosis: &mut Diagnosis) {
     let nodes = |count: usize| counted(count.try_into().unwrap_or(u64::MAX), "node");
     if responding == 0 {
         diagnosis.worsen(Impact::NoAnswer);
-        diagnosis.add(
-            "TallyNoLeader",
-            "if the nodes run, the machine that checks them has lost its network",
-        );
+        let message = "if the nodes run, the machine that checks them has lost its network";
+        diagnosis.add("TallyNoLeader", message);
     } else if !statuses().any(|it| it.ready) {
         diagnosis.worsen(Impact::NoReceipts);
         let (runbook, message) = match health::leaderless(view) {
@@ -355,10 +331,8 @@ fn judge_majority(view: &View, peer_only: usize, diagnosis: &mut Diagnosis) {
         diagnosis.add(runbook, &message);
     } else if signing < needed || statuses().any(is_waiting) {
         diagnosis.worsen(Impact::NoReceipts);
-        diagnosis.add(
-            "TallyReceiptsPending",
-            "reports are recorded, but too few nodes sign their receipts",
-        );
+        let message = "reports are recorded, but too few nodes sign their receipts";
+        diagnosis.add("TallyReceiptsPending", message);
     } else {
         let ready = || statuses().filter(|it| it.ready).count();
         let healthy =

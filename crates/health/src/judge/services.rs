@@ -41,34 +41,23 @@ pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) 
 pub(super) fn test_report_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Test report";
     const RUNBOOK: &str = "TallyCanaryFailing";
-    let (age, interval, failed) = match snapshot.canary {
-        Some(canary) => (
-            canary
-                .last_receipt
-                .map(|it| snapshot.now.saturating_sub(it)),
-            canary.every_seconds,
-            canary.failed,
-        ),
-        None => (
-            snapshot
-                .newest_activity()
-                .and_then(|it| it.test_report_seconds),
-            60,
-            0,
-        ),
+    let (age, interval, failed) = if let Some(canary) = snapshot.canary {
+        let age = canary
+            .last_receipt
+            .map(|it| snapshot.now.saturating_sub(it));
+        (age, canary.every_seconds, canary.failed)
+    } else {
+        let activity = snapshot.newest_activity();
+        (activity.and_then(|it| it.test_report_seconds), 60, 0)
     };
     if failed > 0 {
         if failed >= MAX_FAILED_TESTS {
             diagnosis.worsen(Impact::TestsFail);
         }
         let failures = counted(failed, "test report");
-        diagnosis.add(
-            RUNBOOK,
-            &format!(
-                "the canary's last {} got no receipt",
-                failures.trim_start_matches("1 ")
-            ),
-        );
+        let reports = failures.trim_start_matches("1 ");
+        let problem = format!("the canary's last {reports} got no receipt");
+        diagnosis.add(RUNBOOK, &problem);
         return State::Failed
             .badge("No receipt")
             .row(NAME, format!("{failures} failed"));
@@ -104,22 +93,14 @@ pub(super) fn readers_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) 
             Badge::GOOD.row(NAME, format!("{} old", duration_text(*age)))
         }
         Some(Ok(age)) => {
-            diagnosis.add(
-                RUNBOOK,
-                &format!(
-                    "readers at {site} see results that are {} old",
-                    duration_text(*age)
-                ),
-            );
-            State::Warning
-                .badge("Stale")
-                .row(NAME, format!("{} old", duration_text(*age)))
+            let message = format!("{} old", duration_text(*age));
+            let problem = format!("readers at {site} see results that are {message}");
+            diagnosis.add(RUNBOOK, &problem);
+            State::Warning.badge("Stale").row(NAME, message)
         }
         Some(Err(cause)) => {
-            diagnosis.add(
-                RUNBOOK,
-                &format!("the readers' address, {site}, gives no results: {cause}"),
-            );
+            let problem = format!("the readers' address, {site}, gives no results: {cause}");
+            diagnosis.add(RUNBOOK, &problem);
             State::Failed.badge("Does not open").row(NAME, "no results")
         }
     }
@@ -158,21 +139,15 @@ pub(super) fn witness_rows(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Ve
         Some(witnesses) => witnesses,
     };
     let rows = witnesses.iter().map(|witness| {
-        let (name, waited) = (
-            format!("Witness {}", witness.name),
-            duration_text(witness.waiting_seconds),
-        );
+        let name = format!("Witness {}", witness.name);
+        let waited = duration_text(witness.waiting_seconds);
         if witness.conflict {
-            diagnosis.add(
-                "TallyWitnessConflict",
-                &format!("{name} may have signed another history of the log"),
-            );
+            let problem = format!("{name} may have signed another history of the log");
+            diagnosis.add("TallyWitnessConflict", &problem);
             State::Failed.badge("Conflict").row(name, "refuses the log")
         } else if witness.waiting_seconds > WITNESS_SECONDS {
-            diagnosis.add(
-                "TallyWitnessLagging",
-                &format!("{name} has signed nothing for {waited}"),
-            );
+            let problem = format!("{name} has signed nothing for {waited}");
+            diagnosis.add("TallyWitnessLagging", &problem);
             State::Warning
                 .badge("Overdue")
                 .row(name, format!("waits for {waited}"))

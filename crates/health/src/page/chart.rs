@@ -51,10 +51,8 @@ fn chart(
         let ago = now.map_or(0, |now| now.start.saturating_sub(minute.start)) / 60;
         (CHART_MINUTES - 1).saturating_sub(ago)
     };
-    let points = charts
-        .minutes
-        .iter()
-        .filter_map(|it| Some((column(it), figure(it)?)));
+    let minutes = charts.minutes.iter();
+    let points = minutes.filter_map(|it| Some((column(it), figure(it)?)));
     let points: Vec<Point> = points.collect();
     let highest = points.iter().map(|(_, value)| *value).max().unwrap_or(0);
     let scale_max = round_up(highest);
@@ -101,9 +99,6 @@ fn y_pixel(value: u64, scale_max: u64) -> u64 {
 
 /// The top of the scale: 10, 20, 50, 100 and so on.
 fn round_up(highest: u64) -> u64 {
-    let steps = (1..18).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
-    steps
-        .into_iter()
-        .find(|step| *step >= highest)
-        .unwrap_or(highest)
+    let mut steps = (1..18).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
+    steps.find(|step| *step >= highest).unwrap_or(highest)
 }

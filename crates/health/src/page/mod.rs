@@ -83,11 +83,8 @@ fn unknown_view() -> Markup {
         runbook: "TallyCanaryFailing",
         node: None,
     };
-    frame(
-        State::NotChecked,
-        UNKNOWN_HEADLINE,
-        [html! {}, problems(&[problem]), html! {}],
-    )
+    let parts = [html! {}, problems(&[problem]), html! {}];
+    frame(State::NotChecked, UNKNOWN_HEADLINE, parts)
 }
 
 fn health_view(health: &Health) -> Markup {
@@ -111,11 +108,8 @@ fn health_view(health: &Health) -> Markup {
             }
         }
     };
-    frame(
-        health.state,
-        &health.headline,
-        [heading, problems(&health.problems), details],
-    )
+    let parts = [heading, problems(&health.problems), details];
+    frame(health.state, &health.headline, parts)
 }
 
 fn problems(problems: &[Problem]) -> Markup {
