@@ -198,7 +198,7 @@ fn print_usage(error: &clap::Error, json: bool) -> ExitCode {
             quiet: true,
             is_step: false,
         };
-        output.failure(&Failure::new(Exit::Usage, what).advise("see `tally --help`"));
+        output.failure(&Failure::usage(what).advise("see `tally --help`"));
         Exit::Usage.into()
     } else if error.use_stderr() {
         let _ = write!(anstream::stderr().lock(), "{}", error.render().ansi());

@@ -68,7 +68,7 @@ impl Audit {
         }
         let rules = match &self.rules {
             Some(file) => files::read_lines(file, Rules::parse)?.map_err(|error| {
-                Failure::new(Exit::Usage, "the rules cannot be read").why(error.to_string())
+                Failure::usage("the rules cannot be read").why(error.to_string())
             })?,
             None => Rules::iowa_2020_published(),
         };
@@ -80,7 +80,7 @@ impl Audit {
                 Exit::Usage,
                 "the totals of the release cannot be calculated",
             )?
-            .ok_or_else(|| Failure::new(Exit::Usage, "there is no release to audit"))?;
+            .ok_or_else(|| Failure::usage("there is no release to audit"))?;
         let report = self.report(&audit, &rules);
         output.result("tally.audit/v1", &report, || {
             report_text(&audit, &rules, self.units)

@@ -64,7 +64,7 @@ const NEXT_STEPS: [(PaperState, &str); 2] = [
 impl ShowCanvass {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         if self.csv && output.json {
-            let failure = Failure::new(Exit::Usage, "--csv and --json are two formats");
+            let failure = Failure::usage("--csv and --json are two formats");
             return Err(failure.advise("give one of them"));
         }
         let mut canvass = fetch(&self.reader.connect(output, &self.network)?, self.local).await?;

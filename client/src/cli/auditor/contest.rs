@@ -5,7 +5,7 @@ use client_core::answer::Trouble;
 use client_core::connection::Error;
 use proto::v1::ContestName;
 
-use crate::cli::shared::{Exit, Failure, trust};
+use crate::cli::shared::{Failure, trust};
 
 /// The choice of a contest.
 #[derive(Debug, Args)]
@@ -58,7 +58,7 @@ pub(crate) fn no_answer(action: &str, error: &Error) -> Failure {
         if let Trouble::Misbehaved(why) = node_error
             && REFUSAL_TEXTS.iter().any(|start| why.starts_with(start))
         {
-            return Failure::new(Exit::Usage, format!("cannot {action}"))
+            return Failure::usage(format!("cannot {action}"))
                 .why(why)
                 .advise("give another id or name with --contest, or leave the option out");
         }

@@ -158,19 +158,17 @@ impl ExportResults {
     fn check(&self, (head, bytes): &ExportFile) -> Outcome<()> {
         let hash = merkle::sha256(bytes);
         if hash.as_bytes().as_slice() != head.sha256.as_ref() {
-            return Err(Failure::new(
-                Exit::Invalid,
-                "the file does not have the hash that the node sent",
-            )
-            .why(format!("its hash is {}", hash.to_hex()))
-            .advise("try again, or ask another node with --nodes"));
+            return Err(
+                Failure::invalid("the file does not have the hash that the node sent")
+                    .why(format!("its hash is {}", hash.to_hex()))
+                    .advise("try again, or ask another node with --nodes"),
+            );
         }
         if self.format == Format::Nist
             && let Some(problem) = export::check_nist(bytes).first()
         {
             return Err(
-                Failure::new(Exit::Invalid, "the file breaks a rule of its format")
-                    .why(problem.to_string()),
+                Failure::invalid("the file breaks a rule of its format").why(problem.to_string())
             );
         }
         Ok(())
@@ -185,7 +183,7 @@ fn save_all(output: Output, folder: &Path, downloads: &[ExportFile]) -> Outcome 
         let name = Path::new(&head.file_name);
         if name.file_name() != Some(name.as_os_str()) {
             let what = format!("the node sent the file name `{}`", head.file_name);
-            return Err(Failure::new(Exit::Invalid, what).advise("ask another node with --nodes"));
+            return Err(Failure::invalid(what).advise("ask another node with --nodes"));
         }
         let path = folder.join(name);
         files::expect_absent(&path, "give another folder with --out")?;

@@ -178,10 +178,7 @@ fn replay(path: &Path, trust: &Trust) -> Outcome<(Extent, Memory)> {
     let state = ledger::replay(leaves.map(|(_, leaf)| leaf), &bundle.files);
     let state = state.or_fail(Exit::Invalid, READ_ERROR)?;
     if View::new(&state).root().ok() != extent.root {
-        return Err(Failure::new(
-            Exit::Invalid,
-            "the log changed while it was read",
-        ));
+        return Err(Failure::invalid("the log changed while it was read"));
     }
     Ok((extent, state))
 }

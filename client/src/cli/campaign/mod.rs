@@ -138,7 +138,7 @@ impl Compare {
     async fn open(&mut self, output: Output) -> Outcome<SigningSession> {
         let Remote { network, trust } = &self.remote;
         if trust.bundle.is_none() && trust.fingerprint.is_none() {
-            return Err(Failure::new(Exit::Usage, "no election to compare with")
+            return Err(Failure::usage("no election to compare with")
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
         }
         if !self.template {
@@ -171,7 +171,7 @@ impl Compare {
         };
         if !rules.has_contests() {
             return Err(
-                Failure::new(Exit::Usage, "this election has only one list of candidates")
+                Failure::usage("this election has only one list of candidates")
                     .advise("leave out --contest"),
             );
         }
@@ -216,11 +216,9 @@ impl Compare {
             .extension()
             .is_some_and(|it| it.eq_ignore_ascii_case("csv"))
         {
-            return Err(
-                Failure::new(Exit::Usage, "the template is a CSV file").advise(
-                    "give a name that ends in .csv; a spreadsheet can then save it as a workbook",
-                ),
-            );
+            return Err(Failure::usage("the template is a CSV file").advise(
+                "give a name that ends in .csv; a spreadsheet can then save it as a workbook",
+            ));
         }
         files::expect_absent(
             &self.file,
@@ -260,7 +258,7 @@ impl Compare {
             .find(|unit| !counts.units.contains_key(unit))
         {
             return Err(
-                Failure::new(Exit::Usage, format!("the file has no figures of `{unit}`")).advise(
+                Failure::usage(format!("the file has no figures of `{unit}`")).advise(
                     "run the command without --unit; it shows each precinct's id in brackets",
                 ),
             );
@@ -272,11 +270,9 @@ impl Compare {
     }
 
     fn unusable_file(&self) -> Failure {
-        Failure::new(
-            Exit::Usage,
-            format!("`{}` cannot be compared", self.file.display()),
+        Failure::usage(format!("`{}` cannot be compared", self.file.display())).advise(
+            "correct it, or fill in the table that `tally compare new.csv --template` writes",
         )
-        .advise("correct it, or fill in the table that `tally compare new.csv --template` writes")
     }
 }
 

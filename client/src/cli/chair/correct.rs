@@ -28,12 +28,11 @@ impl Correct {
             ReportSession::open(output, self.signing, Some(&self.sheet), None).await?;
         let worksheet = reporter.worksheet()?;
         let Some(connections) = &reporter.session.connections else {
-            return Err(Failure::new(
-                Exit::Usage,
-                "a correction needs the report that it corrects",
-            )
-            .why("no nodes were given")
-            .advise("give --nodes host:port,… or set TALLY_NODES"));
+            return Err(
+                Failure::usage("a correction needs the report that it corrects")
+                    .why("no nodes were given")
+                    .advise("give --nodes host:port,… or set TALLY_NODES"),
+            );
         };
         let current = current_report::require(connections, &reporter.unit.id).await?;
         let changes =

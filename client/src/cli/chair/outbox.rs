@@ -189,7 +189,7 @@ impl Send {
         let (opened, connections, _) =
             trust::open_for_sending(output, &self.remote, folder).await?;
         let connections = connections.ok_or_else(|| {
-            Failure::new(Exit::Usage, "no nodes were given")
+            Failure::usage("no nodes were given")
                 .advise("give --nodes host:port,… or set TALLY_NODES")
         })?;
         let connections = self.reader.add_to(output, connections)?;

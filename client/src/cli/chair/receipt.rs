@@ -275,7 +275,7 @@ fn read_any_form(file: &Path) -> Outcome<Handed> {
                 .because(&error)
                 .advise(REFETCH_ADVICE)
         } else {
-            Failure::new(Exit::Invalid, format!("`{file}` is not a receipt")).because(&error)
+            Failure::invalid(format!("`{file}` is not a receipt")).because(&error)
         }
     })
 }
@@ -289,13 +289,10 @@ fn read_note(file: &Path) -> Outcome<Vec<u8>> {
 fn read_full(file: &Path) -> Outcome<UnverifiedReceipt> {
     match read_any_form(file)? {
         Handed::Whole(receipt) => Ok(receipt),
-        Handed::Compact(_) => Err(Failure::new(
-            Exit::Usage,
-            format!(
-                "`{}` is the text of a QR code, without the report",
-                file.display()
-            ),
-        )
+        Handed::Compact(_) => Err(Failure::usage(format!(
+            "`{}` is the text of a QR code, without the report",
+            file.display()
+        ))
         .advise("`tally receipt convert --to file --note FILE` makes a complete receipt from it")),
     }
 }

@@ -274,10 +274,7 @@ impl ReportSession {
             .any(|finding| finding.severity() == Severity::Error);
         let skips_question = options.yes || options.dry_run;
         if has_error && !skips_question && !output.can_ask() {
-            let failure = Failure::new(
-                Exit::Usage,
-                "the sheet contradicts the rules; nothing was sent",
-            );
+            let failure = Failure::usage("the sheet contradicts the rules; nothing was sent");
             return Err(failure
                 .why_each(findings.iter().map(remarks::finding_line))
                 .advise(
@@ -356,7 +353,7 @@ fn check_channel(
         Some(Channel::Room) => Some(("a report cannot have the channel `room`", SECRETARY_ADVICE)),
     };
     match problem {
-        Some((what, advice)) => Err(Failure::new(Exit::Usage, what).advise(advice)),
+        Some((what, advice)) => Err(Failure::usage(what).advise(advice)),
         None => Ok(()),
     }
 }
@@ -367,10 +364,9 @@ async fn chair_unit(session: &SigningSession) -> Outcome<Unit> {
         [key] => {
             let slot = signers::slot_of(&session.election, key.verifier().name().as_str());
             match slot {
-                Some((id, Slot::S)) => Err(Failure::new(
-                    Exit::Usage,
-                    format!("this is the key of the secretary of {id}; only the chair reports"),
-                )
+                Some((id, Slot::S)) => Err(Failure::usage(format!(
+                    "this is the key of the secretary of {id}; only the chair reports"
+                ))
                 .advise(SECRETARY_ADVICE)),
                 Some((id, Slot::A | Slot::B)) => session
                     .unit(&id)
@@ -379,10 +375,8 @@ async fn chair_unit(session: &SigningSession) -> Outcome<Unit> {
                 None => Err(foreign_key_failure(key.verifier())),
             }
         }
-        _ => Err(
-            Failure::new(Exit::Usage, "a chair's report has one signature")
-                .advise("give one --key; two operators must also give --channel"),
-        ),
+        _ => Err(Failure::usage("a chair's report has one signature")
+            .advise("give one --key; two operators must also give --channel")),
     }
 }
 
@@ -407,10 +401,7 @@ pub(crate) fn unit_of(key: &SignerKey, election: &Election) -> Outcome<Unit> {
 
 fn foreign_key_failure(key: &VerifierKey) -> Failure {
     let name = key.name().as_str();
-    Failure::new(
-        Exit::Usage,
-        "this key does not report for a unit of this election",
-    )
-    .why(format!("its name is `{name}`"))
-    .advise("use the chair's key of your own precinct; `tally key show FILE` shows whose it is")
+    Failure::usage("this key does not report for a unit of this election")
+        .why(format!("its name is `{name}`"))
+        .advise("use the chair's key of your own precinct; `tally key show FILE` shows whose it is")
 }

@@ -5,7 +5,7 @@ use clap::Args;
 
 use crate::cli::on_network;
 use crate::cli::shared::{
-    Exit, Facts, Failure, Outcome, Output, ReadKeyFlag, Remote, amended, current_report,
+    Facts, Failure, Outcome, Output, ReadKeyFlag, Remote, amended, current_report,
 };
 
 /// Print an empty sheet for a unit, to fill in.
@@ -62,9 +62,6 @@ impl BlankSheet {
 
 /// The failure for a unit that is not on the roster.
 pub(crate) fn unknown_unit(unit: &UnitId) -> Failure {
-    Failure::new(
-        Exit::Usage,
-        format!("there is no unit `{unit}` in this election"),
-    )
-    .advise("check the precinct's id on the sheet; `tally election show --units` lists all")
+    Failure::usage(format!("there is no unit `{unit}` in this election"))
+        .advise("check the precinct's id on the sheet; `tally election show --units` lists all")
 }

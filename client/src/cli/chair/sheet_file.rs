@@ -27,7 +27,7 @@ pub(crate) async fn unit_of_sheet(session: &SigningSession, id_text: &str) -> Ou
 /// The unit whose figures are asked for at the terminal.
 pub(crate) async fn unit_to_ask(session: &SigningSession, id: Option<UnitId>) -> Outcome<Unit> {
     let id = id.ok_or_else(|| {
-        Failure::new(Exit::Usage, "neither a sheet nor a unit was given")
+        Failure::usage("neither a sheet nor a unit was given")
             .advise("give the sheet as a file, or --unit UNIT to be asked")
     })?;
     let unit = session.unit(&id).await;
@@ -41,15 +41,12 @@ pub(crate) fn parse_channel(text: &str) -> Result<Channel, String> {
 
 /// The failure for a file that is not a sheet.
 pub(crate) fn unreadable(file: &Path, error: &BadSheet) -> Failure {
-    Failure::new(
-        Exit::Usage,
-        format!("cannot read the sheet `{}`", file.display()),
-    )
-    .why(error.to_string())
-    .advise("`tally sheet UNIT` prints an empty one to fill in")
+    Failure::usage(format!("cannot read the sheet `{}`", file.display()))
+        .why(error.to_string())
+        .advise("`tally sheet UNIT` prints an empty one to fill in")
 }
 
 /// The failure for a sheet with invalid cells; it lists all of them.
 pub(crate) fn invalid_cells(problems: &[Problem]) -> Failure {
-    Failure::new(Exit::Usage, "this sheet cannot be sent as it is").why_each(problems)
+    Failure::usage("this sheet cannot be sent as it is").why_each(problems)
 }

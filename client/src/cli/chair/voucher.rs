@@ -48,7 +48,7 @@ impl Voucher {
         };
         if file == stdin && sheet == Some(stdin) {
             let what = "standard input cannot be both the sheet and the voucher";
-            return Err(Failure::new(Exit::Usage, what).advise("give one of them as a file"));
+            return Err(Failure::usage(what).advise("give one of them as a file"));
         }
         let text = if file == stdin {
             files::read_text(&file)?

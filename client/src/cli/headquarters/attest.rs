@@ -10,7 +10,7 @@ use receipt::leaf::Channel;
 
 use crate::cli::chair::sheet_file;
 use crate::cli::shared::prompts::{self, Terminal};
-use crate::cli::shared::{Act, Exit, Failure, Outcome, SigningSession, evidence, files, signers};
+use crate::cli::shared::{Act, Failure, Outcome, SigningSession, evidence, files, signers};
 
 /// Record a unit's sheet a second time; one operator, or the unit's secretary, signs.
 #[derive(Debug, Args)]
@@ -50,7 +50,7 @@ impl Act for Attest {
             .channel
             .or_else(|| own_unit.is_some().then_some(Channel::Room));
         let channel = channel.ok_or_else(|| {
-            Failure::new(Exit::Usage, "`--channel` is missing")
+            Failure::usage("`--channel` is missing")
                 .advise("say where the figures came from: paper, phone, photo or room")
         })?;
         let (unit, sheet) = match &self.sheet {

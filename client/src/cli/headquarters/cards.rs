@@ -92,7 +92,7 @@ impl StaffCards {
         let election = trust::open_folder(&self.remote.trust)?.election;
         let (assignees, is_proven, signing) = on_network(async {
             let desks = self.remote.network.desks()?;
-            let no_key = || Failure::new(Exit::Usage, "no registrar's key was given");
+            let no_key = || Failure::usage("no registrar's key was given");
             let registrar = registrars.first().ok_or_else(no_key)?;
             let holders = card_holders(&desks, &election, registrar).await?;
             let assignees = card_numbers::assign(people, self.first, &holders)?;

@@ -13,7 +13,7 @@ use crate::cli::auditor::canvass;
 use crate::cli::auditor::results::{self, Snapshot};
 use crate::cli::shared::args::MAX_ANSWER_BYTES;
 use crate::cli::shared::{
-    Act, Exit, Failure, Outcome, SigningSession, current_report, effect, trust, warn, warnings,
+    Act, Failure, Outcome, SigningSession, current_report, effect, trust, warn, warnings,
 };
 
 /// Certify the results; two publishers sign.
@@ -46,7 +46,7 @@ impl Act for Certify {
 
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let connections = session.connections.as_ref().ok_or_else(|| {
-            Failure::new(Exit::Usage, "no nodes were given to fetch the results from")
+            Failure::usage("no nodes were given to fetch the results from")
                 .advise("give --nodes host:port,… or set TALLY_NODES")
         })?;
         let results = fetch_results(connections, None).await?;
@@ -156,10 +156,10 @@ async fn show_results(
     let entry = current_report::fetch_entry(connections, certified.index.get()).await?;
     let totals = parse_totals(&entry).filter(|_| leaf_hash(&entry) == certified.hash);
     let totals = totals.ok_or_else(|| {
-        Failure::new(
-            Exit::Invalid,
-            format!("leaf {} is not the totals in the note", certified.index),
-        )
+        Failure::invalid(format!(
+            "leaf {} is not the totals in the note",
+            certified.index
+        ))
         .advise("ask another node with --nodes")
     })?;
     let contests = contests_text(session, connections, &totals, &results).await?;
@@ -216,7 +216,7 @@ async fn contests_text(
 
 /// The failure if there are no current totals to certify.
 fn no_totals_failure(what: &str) -> Failure {
-    Failure::new(Exit::Usage, what).advise(warnings::CLOSE_FIRST)
+    Failure::usage(what).advise(warnings::CLOSE_FIRST)
 }
 
 /// Whether a row of the totals has the result that is shown. Its other numbers include the test line.

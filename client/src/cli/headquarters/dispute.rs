@@ -8,7 +8,7 @@ use receipt::leaf::{Answered, ClaimedCell};
 use crate::cli::shared::chosen_report::ChosenReport;
 use crate::cli::shared::current_report::CurrentReport;
 use crate::cli::shared::leaf_name::{LeafName, leaf_name};
-use crate::cli::shared::{Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, warn};
+use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, warn};
 
 /// Dispute figures of a unit's current report; one observer signs.
 #[derive(Debug, Args)]
@@ -87,7 +87,7 @@ impl Act for AnswerDispute {
                 session.prompt_output().say(&lines.join("\n"));
             }
             Some(leaf) => {
-                return Err(Failure::new(Exit::Usage, "that leaf is not a dispute")
+                return Err(Failure::usage("that leaf is not a dispute")
                     .why(format!("it is of kind {}", leaf.kind()))
                     .advise("give the dispute's number in the log, its hash or its receipt"));
             }
@@ -111,7 +111,7 @@ fn unknown_cell(rules: &Rules, cell: &Cell) -> Failure {
         names.collect::<Vec<_>>().join(", ")
     };
     let form = rules.form();
-    let mut failure = Failure::new(Exit::Usage, format!("the sheet has no cell `{cell}`"))
+    let mut failure = Failure::usage(format!("the sheet has no cell `{cell}`"))
         .why(format!("each group has {}", names(form.columns())))
         .advise("give a group, a column and a number; numbers of the room have no group");
     for (row, columns) in [("the room", form.room()), ("each contest", form.each())] {
@@ -132,11 +132,10 @@ fn check_claims(current: &CurrentReport, cells: &[ClaimedCell]) -> Outcome<()> {
     let sheet = &current.worksheet;
     let is_unchanged = |claim: &&ClaimedCell| sheet.get(&claim.cell) == Some(&claim.claimed);
     match cells.iter().find(is_unchanged) {
-        Some(ClaimedCell { cell, claimed }) => Err(Failure::new(
-            Exit::Usage,
-            format!("{cell} is already {claimed}"),
-        )
-        .advise("give only cells that should have another number")),
+        Some(ClaimedCell { cell, claimed }) => {
+            Err(Failure::usage(format!("{cell} is already {claimed}"))
+                .advise("give only cells that should have another number"))
+        }
         None => Ok(()),
     }
 }

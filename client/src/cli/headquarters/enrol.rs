@@ -7,9 +7,7 @@ use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{KeyReference, Place, Role};
 
-use crate::cli::shared::{
-    Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, files, key_place,
-};
+use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, files, key_place};
 
 /// Add a person's key, for example to replace a publisher who is ill; two registrars sign.
 #[derive(Debug, Args)]
@@ -56,10 +54,8 @@ impl Act for Enrol {
             (Some(unit), Some(slot), _) => Place::Slot { unit, slot },
             (_, _, Some(role)) => Place::Role(role),
             (_, _, None) => {
-                return Err(
-                    Failure::new(Exit::Usage, "neither a unit nor a role was given")
-                        .advise("give --unit and --slot, or --role"),
-                );
+                return Err(Failure::usage("neither a unit nor a role was given")
+                    .advise("give --unit and --slot, or --role"));
             }
         };
         let replaces = self.replaces.as_deref().map(files::read_verifier);

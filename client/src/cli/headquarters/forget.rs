@@ -75,7 +75,7 @@ impl Forget {
         let deletion_count = count_deletions(&desks).await;
         if check {
             return match deletion_count? {
-                0 => Err(Failure::new(Exit::Usage, "nothing was deleted so far")),
+                0 => Err(Failure::usage("nothing was deleted so far")),
                 number => print_status(output, &desks, &session.election, number, wait).await,
             };
         }

@@ -15,9 +15,7 @@ use keyfile::SecretKey;
 use note::{KeyName, SignerKey, VerifierKey};
 
 pub(crate) use self::cards::key_id;
-use crate::cli::shared::{
-    Exit, Facts, Failure, Outcome, Output, Passphrases, files, key_place, secrets,
-};
+use crate::cli::shared::{Facts, Failure, Outcome, Output, Passphrases, files, key_place, secrets};
 
 /// Print the chairs' cards, replace a lost card, and make personal keys.
 #[derive(Debug, Subcommand)]
@@ -97,7 +95,7 @@ fn print_public_key(output: Output, key: &VerifierKey) -> Outcome {
 
 fn key_name(name: &str) -> Outcome<KeyName> {
     KeyName::parse(name).map_err(|_| {
-        Failure::new(Exit::Usage, format!("`{name}` cannot be the name of a key"))
+        Failure::usage(format!("`{name}` cannot be the name of a key"))
             .advise("names have no spaces, no `+` and at most 128 characters")
     })
 }
@@ -121,10 +119,8 @@ impl NewKey {
             (Some(unit), Some(slot), _) => format!("{}/{unit}/{slot}", self.election),
             (_, _, Some(person)) => format!("{}/hq/{person}", self.election),
             (_, _, None) => {
-                return Err(
-                    Failure::new(Exit::Usage, "the owner of the key was not given")
-                        .advise("give --unit and --slot, or --person"),
-                );
+                return Err(Failure::usage("the owner of the key was not given")
+                    .advise("give --unit and --slot, or --person"));
             }
         };
         let name = key_name(&name)?;
@@ -151,10 +147,10 @@ impl Encrypt {
     fn run(self, output: Output) -> Outcome {
         let file = secrets::read(&self.file)?;
         if file.is_sealed() {
-            return Err(Failure::new(
-                Exit::Usage,
-                format!("`{}` is encrypted already", self.file.display()),
-            ));
+            return Err(Failure::usage(format!(
+                "`{}` is encrypted already",
+                self.file.display()
+            )));
         }
         let key = file
             .open(None)

@@ -86,7 +86,7 @@ fn read_half_signed<S: Signable>(
 ) -> Outcome<(S, String, Vec<SignatureLine>)> {
     let wrong_file = || {
         let what = format!("`{}` is not a request of this kind", file.display());
-        Failure::new(Exit::Usage, what)
+        Failure::usage(what)
             .advise("take the file that the same command wrote with --sign-only for this election")
     };
     let note = SignedNote::parse(&files::read(file)?).map_err(|_| wrong_file())?;

@@ -142,9 +142,6 @@ fn write_list(path: &Path, rows: &[[String; 5]]) -> Outcome<()> {
 }
 
 fn wrong_photograph() -> Failure {
-    Failure::new(
-        Exit::Invalid,
-        "a node sent another photograph than it listed; nothing was deleted",
-    )
-    .advise("ask another node with --nodes")
+    Failure::invalid("a node sent another photograph than it listed; nothing was deleted")
+        .advise("ask another node with --nodes")
 }

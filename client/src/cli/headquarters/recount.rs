@@ -10,7 +10,7 @@ use receipt::leaf::{Answered, CountAgain, Figures};
 use crate::cli::chair::sheet_file;
 use crate::cli::shared::leaf_name::{LeafName, leaf_name};
 use crate::cli::shared::{
-    Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, current_report, evidence, remarks,
+    Act, Failure, Outcome, ReasonFlag, SigningSession, current_report, evidence, remarks,
 };
 
 /// Record the result of a recanvass of a unit's paper sheets; two reviewers sign.
@@ -100,7 +100,7 @@ async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, Wor
 /// The unit and the figures of an entry that states every cell.
 async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit, Worksheet)> {
     let leaf = entry.find(session).await?.leaf.ok_or_else(|| {
-        Failure::new(Exit::Usage, "that entry cannot be read")
+        Failure::usage("that entry cannot be read")
             .advise("give --nodes host:port,… or name the entry by its receipt")
     })?;
     let worksheet = leaf.worksheet();
@@ -118,7 +118,7 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
         } else {
             format!("it is of kind {}", leaf.kind())
         };
-        return Err(Failure::new(Exit::Usage, "that entry has no whole sheet")
+        return Err(Failure::usage("that entry has no whole sheet")
             .why(why)
             .advise("check the number with `tally canvass`, or give the sheet as a file"));
     };

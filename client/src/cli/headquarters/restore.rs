@@ -14,9 +14,7 @@ use serde::Serialize;
 use super::delivery::Delivery;
 use super::desk_failure;
 use crate::cli::on_network;
-use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Remote, files, warn,
-};
+use crate::cli::shared::{Failure, OrFail, Outcome, Output, ReadKeyFlag, Remote, files, warn};
 
 /// Restore cards and photographs after `tally recover start`.
 #[derive(Debug, Args)]
@@ -115,7 +113,7 @@ async fn resend_lists(desks: &Desks, list_files: &[PathBuf]) -> Outcome<usize> {
             let list = list.filter(|request| matches!(request, DeskRequest::Staff { .. }));
             let list = list.ok_or_else(|| {
                 let what = format!("`{}` is not a list of cards", file.display());
-                Failure::new(Exit::Usage, what)
+                Failure::usage(what)
                     .advise("give the `.lists` file that `tally headquarters cards` wrote")
             })?;
             match desks.ask(None, &list).await {

@@ -8,7 +8,7 @@ use receipt::leaf::{Decision, FindingName};
 use crate::cli::shared::chosen_report::ChosenReport;
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::leaf_name::{FoundLeaf, LeafName, leaf_name};
-use crate::cli::shared::{Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, warn};
+use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, warn};
 
 /// Decide about a unit under review; one or two reviewers sign.
 #[derive(Debug, Args)]
@@ -102,7 +102,7 @@ fn check_take(
     };
     let figures = leaf.worksheet();
     let no_figures = |why: String| {
-        Failure::new(Exit::Usage, format!("that leaf has no figures for {unit}"))
+        Failure::usage(format!("that leaf has no figures for {unit}"))
             .why(why)
             .advise("give a rival report, or a second record without unreadable cells")
     };

@@ -10,7 +10,7 @@ use receipt::leaf::{Earlier, KeyReference, Place, Role};
 
 use super::admit::is_named_after;
 use super::key::{holder, key_id};
-use crate::cli::shared::{Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, files, warn};
+use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, files, warn};
 
 /// Revoke a key, so that it can no longer sign; two registrars sign.
 #[derive(Debug, Args)]
@@ -83,8 +83,7 @@ async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<
     let number = number.0;
     let oldest = keys.next().ok_or_else(|| {
         let what = format!("card {number} has no key that can sign");
-        Failure::new(Exit::Usage, what)
-            .advise("check the number on the card; the key may be revoked already")
+        Failure::usage(what).advise("check the number on the card; the key may be revoked already")
     })?;
     if keys.next().is_none() {
         let is_revoked = |leaf: &Leaf| matches!(leaf, Leaf::Revoke(it) if is_of_card(&it.key));
@@ -106,11 +105,9 @@ async fn key_with_id(session: &SigningSession, id: KeyId) -> Outcome<KeyReferenc
     keys.retain(|key| key.id == id);
     match keys.split_first() {
         Some((key, others)) if others.iter().all(|other| other == key) => Ok(key.clone()),
-        Some(_) => Err(
-            Failure::new(Exit::Usage, format!("several keys have the id {id}"))
-                .advise("give the public key with --verifier FILE"),
-        ),
-        None => Err(Failure::new(Exit::Usage, format!("no key has the id {id}"))
+        Some(_) => Err(Failure::usage(format!("several keys have the id {id}"))
+            .advise("give the public key with --verifier FILE")),
+        None => Err(Failure::usage(format!("no key has the id {id}"))
             .advise("check the id, or give the public key with --verifier FILE")),
     }
 }

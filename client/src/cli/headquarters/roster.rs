@@ -9,7 +9,7 @@ use super::key::added_unit::AddedUnitCards;
 use crate::cli::on_network;
 use crate::cli::shared::contests::sheets;
 use crate::cli::shared::{
-    Act, Exit, Failure, Outcome, Output, ReasonFlag, SignedAct, SigningSession, names,
+    Act, Failure, Outcome, Output, ReasonFlag, SignedAct, SigningSession, names,
 };
 
 /// Add, close or merge precincts, or withdraw a candidate; two registrars sign.
@@ -162,12 +162,12 @@ impl AddUnit {
             (Some(id), _) if rules.sheet(id).is_some() => return Ok(Some(id.clone())),
             (Some(_), None) => {
                 let what = "all precincts of this election have the same sheet";
-                return Err(Failure::new(Exit::Usage, what).advise("leave --sheet out"));
+                return Err(Failure::usage(what).advise("leave --sheet out"));
             }
             (Some(id), Some(_)) => format!("there is no sheet `{id}`"),
             (None, Some(_)) => "the precinct's sheet was not given".to_owned(),
         };
-        Err(Failure::new(Exit::Usage, what)
+        Err(Failure::usage(what)
             .why_each(sheets(rules, session.election.latest().roster()))
             .advise("give --sheet with the one of these that has the precinct's contests"))
     }
@@ -181,10 +181,8 @@ impl AddUnit {
             },
             (None, Some(pool)) => Kind::Satellite { pool },
             (None, None) => {
-                return Err(
-                    Failure::new(Exit::Usage, "neither a county nor a pool was given")
-                        .advise("give --county for a precinct, or --pool for a satellite"),
-                );
+                return Err(Failure::usage("neither a county nor a pool was given")
+                    .advise("give --county for a precinct, or --pool for a satellite"));
             }
         };
         let unit = Unit {
@@ -193,13 +191,11 @@ impl AddUnit {
             name: self.name.clone(),
         };
         if let Some(fault) = names::print_fault(&unit.name) {
-            return Err(Failure::new(Exit::Usage, "this name cannot be used").why(fault));
+            return Err(Failure::usage("this name cannot be used").why(fault));
         }
         // Names in a roster file may have any letters, but this act is a note, and notes are ASCII.
         if !unit.name.is_ascii() {
-            return Err(Failure::new(
-                Exit::Usage,
-                format!("`{}` cannot be signed on the night", unit.name),
+            return Err(Failure::usage(format!("`{}` cannot be signed on the night", unit.name),
             )
             .why("an act is a signed note, which can have only ASCII letters")
             .advise(
@@ -208,12 +204,9 @@ impl AddUnit {
         }
         // The act has a line of the roster file, so the line must be valid.
         Unit::parse_line(&unit.to_line()).map_err(|what| {
-            Failure::new(
-                Exit::Usage,
-                "this cannot be written as a line of the roster",
-            )
-            .why(what)
-            .advise("a name is printable, without spaces at its ends, at most 120 characters")
+            Failure::usage("this cannot be written as a line of the roster")
+                .why(what)
+                .advise("a name is printable, without spaces at its ends, at most 120 characters")
         })?;
         let version = session.election.latest();
         let (roster, rules) = (version.roster(), version.rules());
@@ -226,7 +219,7 @@ impl AddUnit {
         let duplicate = roster.unit(&unit.id);
         let duplicate = duplicate.map(|unit| format!("`{}` is already on the roster", unit.id));
         if let Some(problem) = duplicate.or(unknown_pool) {
-            return Err(Failure::new(Exit::Usage, problem)
+            return Err(Failure::usage(problem)
                 .advise("`tally election show --units` lists counties, pools and units"));
         }
         Ok(unit)
@@ -243,10 +236,8 @@ impl Act for CloseUnit {
 impl Act for Merge {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         if self.from == self.into {
-            return Err(
-                Failure::new(Exit::Usage, "a precinct cannot be merged with itself")
-                    .advise("give the precinct that no longer reports, then the one that does"),
-            );
+            return Err(Failure::usage("a precinct cannot be merged with itself")
+                .advise("give the precinct that no longer reports, then the one that does"));
         }
         session.check_unit(&self.from);
         session.check_unit(&self.into);
@@ -274,8 +265,7 @@ impl Merge {
             from.as_ref().and_then(Unit::sheet),
             into.as_ref().and_then(Unit::sheet),
         ) {
-            (Some(one), Some(other)) if one != other => Err(Failure::new(
-                Exit::Usage,
+            (Some(one), Some(other)) if one != other => Err(Failure::usage(
                 "precincts with different contests cannot be merged",
             )
             .why(format!(
@@ -317,12 +307,10 @@ fn precinct_size(
     let has_awards = session.rules().award().is_some();
     match (has_awards, delegates, voters) {
         (true, Some(delegates), _) => Ok(Some(delegates.get())),
-        (true, None, _) => Err(
-            Failure::new(Exit::Usage, "the number of delegates was not given")
-                .advise("give --delegates"),
-        ),
-        (false, Some(_), _) => Err(Failure::new(
-            Exit::Usage,
+        (true, None, _) => {
+            Err(Failure::usage("the number of delegates was not given").advise("give --delegates"))
+        }
+        (false, Some(_), _) => Err(Failure::usage(
             "this election counts votes and elects no delegates",
         )
         .advise("give --voters instead, or leave it out if the number is unknown")),

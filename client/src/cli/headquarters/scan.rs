@@ -76,7 +76,7 @@ impl Scan {
                 if release.copy != copy {
                     let what = "the signed note names another copy";
                     let advice = "give the same file in --copy as the other person";
-                    return Err(Failure::new(Exit::Usage, what).advise(advice));
+                    return Err(Failure::usage(what).advise(advice));
                 }
                 session
                     .output
@@ -90,7 +90,7 @@ impl Scan {
                     Vec::new(),
                 )
             }
-            (None, ..) => return Err(Failure::new(Exit::Usage, "give the precinct and --of")),
+            (None, ..) => return Err(Failure::usage("give the precinct and --of")),
         };
         if let (Some(file), Some(picture)) = (&self.copy, &picture) {
             refuse_original(file, picture, self.of.as_deref(), &text)?;
@@ -126,7 +126,7 @@ fn refuse_original(
             "nothing is covered in `{}`: it shows the original photograph",
             copy.display()
         );
-        return Err(Failure::new(Exit::Usage, what).advise(
+        return Err(Failure::usage(what).advise(
             "paint over every name and signature, save the picture, and give it in --copy",
         ));
     }

@@ -52,11 +52,10 @@ pub(crate) struct SignNote {
 impl SignNote {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         if self.notes.len() > 1 && self.options.sign_only.is_some() {
-            return Err(Failure::new(
-                Exit::Usage,
-                "--sign-only cannot write several notes to one file",
-            )
-            .advise("sign each note with a separate command"));
+            return Err(
+                Failure::usage("--sign-only cannot write several notes to one file")
+                    .advise("sign each note with a separate command"),
+            );
         }
         let notes = self.notes.iter().map(|file| read_acts(file));
         let notes = notes.collect::<Outcome<Vec<_>>>()?;
@@ -85,17 +84,14 @@ impl SignNote {
 /// Reads a file with one note, or with a publish or hold and the same act for scopes within it.
 fn read_acts(file: &Path) -> Outcome<Acts> {
     let not_a_note = || {
-        Failure::new(
-            Exit::Usage,
-            format!("`{}` is not a signed note", file.display()),
-        )
-        .advise("copy the file again that --sign-only wrote, without changes")
+        Failure::usage(format!("`{}` is not a signed note", file.display()))
+            .advise("copy the file again that --sign-only wrote, without changes")
     };
     let act = |bytes: &[u8]| {
         let note = SignedNote::parse(bytes).map_err(|error| not_a_note().because(&error))?;
         if note.text().starts_with(ScanRelease::HEAD) {
             let what = format!("`{}` releases a scanned sheet", file.display());
-            return Err(Failure::new(Exit::Usage, what)
+            return Err(Failure::usage(what)
                 .advise("sign it with `tally scan --note FILE --copy FILE --key FILE`"));
         }
         let leaf = Leaf::parse(&note).map_err(|error| not_a_note().because(&error))?;
@@ -138,7 +134,7 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
     let is_of_election = |act: &PendingAct| act.leaf.is_of(election.id(), election.genesis());
     if !acts.all().all(is_of_election) {
         return Err(
-            Failure::new(Exit::Usage, "this note belongs to another election")
+            Failure::usage("this note belongs to another election")
                 .advise("check the bundle or the fingerprint; a rehearsal's note is valid only in the rehearsal"),
         );
     }

@@ -56,11 +56,11 @@ impl Network {
     /// The file with the authority's certificate. Fails if no nodes were given.
     pub(crate) fn ca_file(&self) -> Outcome<&Path> {
         if self.nodes.is_empty() {
-            return Err(Failure::new(Exit::Usage, "no nodes were given")
+            return Err(Failure::usage("no nodes were given")
                 .advise("give --nodes host:port,host:port or set TALLY_NODES"));
         }
         self.ca.as_deref().or_else(|| system_ca_file().map(Path::new)).ok_or_else(|| {
-            Failure::new(Exit::Usage, "no certificate to verify the nodes")
+            Failure::usage("no certificate to verify the nodes")
                 .advise("give --ca FILE or set TALLY_CA; the party has this file as ca.crt, and it is no secret")
         })
     }
@@ -140,7 +140,7 @@ impl OutboxFolder {
             return Ok(folder.clone());
         }
         data_folder("outbox").ok_or_else(|| {
-            Failure::new(Exit::Usage, "no folder for the outbox")
+            Failure::usage("no folder for the outbox")
                 .why("neither TALLY_OUTBOX nor HOME is set")
                 .advise("give --outbox DIR")
         })

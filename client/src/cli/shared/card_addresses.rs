@@ -4,7 +4,7 @@
 use clap::Args;
 use receipt::{Election, ElectionKind};
 
-use super::{Exit, Failure, Outcome, warn};
+use super::{Failure, Outcome, warn};
 
 /// The addresses of the pages, each without a slash at its end.
 #[derive(Debug, Clone)]
@@ -31,11 +31,10 @@ impl SecondPages {
             .as_ref()
             .is_some_and(|it| it.eq_ignore_ascii_case(&first))
         {
-            return Err(Failure::new(
-                Exit::Usage,
-                "--pages and --second-pages are the same address",
-            )
-            .advise("give a second name that leads to other machines"));
+            return Err(
+                Failure::usage("--pages and --second-pages are the same address")
+                    .advise("give a second name that leads to other machines"),
+            );
         }
         if election.kind() == ElectionKind::Live {
             for url in second

@@ -6,7 +6,7 @@ use merkle::LeafHash;
 
 use super::current_report::{self, CurrentReport};
 use super::leaf_name::{LeafName, leaf_name};
-use super::{Exit, Failure, Outcome, SigningSession, warn};
+use super::{Failure, Outcome, SigningSession, warn};
 
 /// The report that an act is about.
 #[derive(Debug, Args)]
@@ -53,8 +53,7 @@ impl ChosenReport {
                     .say(&current.describe(session.rules()));
                 Ok((current.hash, Some(current)))
             }
-            (None, None) => Err(Failure::new(
-                Exit::Usage,
+            (None, None) => Err(Failure::usage(
                 "this act must name the unit's current report, and no node was given to ask",
             )
             .advise("give --nodes host:port,…, or --of with the leaf's hash or receipt")),

@@ -271,7 +271,7 @@ impl SigningSession {
     /// Sends the first note, and then the others. The outcome is the first note's, with the others that have no receipt.
     async fn send_all(&self, notes: &[SignedNote]) -> Outcome<SendResult> {
         let Some((first, named)) = notes.split_first() else {
-            return Err(Failure::new(Exit::Usage, "there is nothing to send"));
+            return Err(Failure::usage("there is nothing to send"));
         };
         let mut result = self.send(first).await?;
         if named.is_empty() || result.refusal.is_some() {

@@ -9,7 +9,7 @@ use receipt::{Election, Leaf};
 
 use super::args::MAX_ANSWER_BYTES;
 use super::describe::{self, row};
-use super::{Exit, Failure, Outcome, Wording, findings, trust, warn};
+use super::{Failure, Outcome, Wording, findings, trust, warn};
 
 /// A unit's current report and the figures that count for it, as the nodes report them. A false answer can only make an
 /// act stale or a rival, because the act names the report by its hash.
@@ -144,7 +144,7 @@ pub(crate) fn majority(connections: &Connections, election: &Election) -> usize 
 }
 
 fn inconsistent_node(why: &str) -> Failure {
-    Failure::new(Exit::Invalid, "a node contradicts itself about the unit")
+    Failure::invalid("a node contradicts itself about the unit")
         .why(why)
         .advise("ask another node with --nodes, and tell headquarters")
 }
@@ -152,7 +152,7 @@ fn inconsistent_node(why: &str) -> Failure {
 /// Fetches the current report of a unit; fails if there is none.
 pub(crate) async fn require(connections: &Connections, unit: &UnitId) -> Outcome<CurrentReport> {
     find(connections, unit).await?.ok_or_else(|| {
-        Failure::new(Exit::Usage, format!("`{unit}` has no report yet"))
+        Failure::usage(format!("`{unit}` has no report yet"))
             .advise("check the unit's id; a first report is sent with `tally submit`, and `tally trace` shows one that waits for reviewers")
     })
 }
@@ -176,7 +176,7 @@ pub(crate) async fn fetch_entry(connections: &Connections, index: u64) -> Outcom
         .filter(|_| page.from == index)
         .map(|entry| entry.to_vec())
         .ok_or_else(|| {
-            Failure::new(Exit::Usage, format!("there is no leaf {index} in the log"))
+            Failure::usage(format!("there is no leaf {index} in the log"))
                 .advise("`tally log archive DIR` fetches all leaves")
         })
 }

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use merkle::sha256;
 use receipt::leaf::{Evidence, MAX_EVIDENCE, MediaType};
 
-use super::{Exit, Failure, Outcome, files};
+use super::{Failure, Outcome, files};
 
 /// Hashes files and removes duplicates, in the order in which notes list them.
 pub(crate) fn from_files(paths: &[PathBuf]) -> Outcome<Vec<Evidence>> {
@@ -16,7 +16,7 @@ pub(crate) fn from_files(paths: &[PathBuf]) -> Outcome<Vec<Evidence>> {
     evidence.sort_by_cached_key(|item| note::b64::encode_hash(&item.hash));
     evidence.dedup_by_key(|item| item.hash);
     if evidence.len() > MAX_EVIDENCE {
-        return Err(Failure::new(Exit::Usage, "too many files for one sheet")
+        return Err(Failure::usage("too many files for one sheet")
             .advise(format!("give at most {MAX_EVIDENCE} files")));
     }
     Ok(evidence)
@@ -36,12 +36,8 @@ fn from_file(file: &Path) -> Outcome<Evidence> {
         "pdf" => "application/pdf",
         _ => "application/octet-stream",
     };
-    let media_type = MediaType::parse(media_type).ok_or_else(|| {
-        Failure::new(
-            Exit::Usage,
-            format!("cannot name the type of `{}`", file.display()),
-        )
-    })?;
+    let media_type = MediaType::parse(media_type)
+        .ok_or_else(|| Failure::usage(format!("cannot name the type of `{}`", file.display())))?;
     Ok(Evidence {
         hash: sha256(&bytes),
         media_type,

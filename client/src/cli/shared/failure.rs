@@ -38,6 +38,16 @@ impl Failure {
         }
     }
 
+    /// A failure with [`Exit::Usage`].
+    pub(crate) fn usage(what: impl Into<String>) -> Failure {
+        Failure::new(Exit::Usage, what)
+    }
+
+    /// A failure with [`Exit::Invalid`].
+    pub(crate) fn invalid(what: impl Into<String>) -> Failure {
+        Failure::new(Exit::Invalid, what)
+    }
+
     /// The failure for a name that the election does not have; it lists the known names.
     pub(crate) fn unknown<'n, N: fmt::Display + 'n>(
         what: &str,
@@ -46,7 +56,7 @@ impl Failure {
     ) -> Failure {
         let choices: Vec<String> = choices.map(|name| format!("`{name}`")).collect();
         let what = format!("there is no {what} `{name}`");
-        Failure::new(Exit::Usage, what).advise(format!("choose one of {}", choices.join(", ")))
+        Failure::usage(what).advise(format!("choose one of {}", choices.join(", ")))
     }
 
     /// Adds a cause.

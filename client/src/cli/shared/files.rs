@@ -15,11 +15,8 @@ use super::{Advise, Exit, Failure, OrFail, Outcome, Output};
 pub(crate) fn read(path: &Path) -> Outcome<Vec<u8>> {
     read_input(path).or_unreadable(path)?.ok_or_else(|| {
         let (path, max_mib) = (path.display(), LARGEST_INPUT >> 20);
-        Failure::new(
-            Exit::Usage,
-            format!("`{path}` is larger than {max_mib} MiB"),
-        )
-        .advise("check that it is the right file; no file of an election is so large")
+        Failure::usage(format!("`{path}` is larger than {max_mib} MiB"))
+            .advise("check that it is the right file; no file of an election is so large")
     })
 }
 
@@ -84,9 +81,7 @@ impl<'p> EmptyFolder<'p> {
         let existed = path.exists();
         if existed && !Self::contents(path).is_ok_and(|files| files.is_empty()) {
             let what = format!("`{}` is not empty", path.display());
-            return Err(
-                Failure::new(Exit::Usage, what).advise("give a new folder, or an empty one")
-            );
+            return Err(Failure::usage(what).advise("give a new folder, or an empty one"));
         }
         Ok(EmptyFolder { path, existed })
     }
@@ -153,9 +148,7 @@ pub(crate) fn unrestrict_folder(path: &Path) -> Outcome<()> {
 /// Fails with this advice if the file exists.
 pub(crate) fn expect_absent(path: &Path, advice: &str) -> Outcome<()> {
     if path.exists() {
-        return Err(
-            Failure::new(Exit::Usage, format!("`{}` exists", path.display())).advise(advice),
-        );
+        return Err(Failure::usage(format!("`{}` exists", path.display())).advise(advice));
     }
     Ok(())
 }

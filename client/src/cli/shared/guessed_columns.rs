@@ -25,7 +25,7 @@ pub(crate) fn confirm(guess: &GuessedColumns, output: Output) -> Outcome<()> {
     let guesses =
         columns.map(|[what, column, cell]| format!("{what} is `{column}`, such as `{cell}`"));
     let what = "the columns were guessed and must be confirmed";
-    let failure = Failure::new(Exit::Usage, what).why_each(guesses);
+    let failure = Failure::usage(what).why_each(guesses);
     Err(failure
         .advise("repeat the command with --yes if this is right; --column WHAT=HEADER corrects it"))
 }

@@ -45,15 +45,14 @@ pub(crate) fn signer(output: Output, election: &Election, short_name: &str) -> O
     let key = match read(output, false)? {
         CardContent::Scanned(key) if *key.verifier().name() == name => return Ok(*key),
         CardContent::Scanned(key) => {
-            return Err(Failure::new(
-                Exit::Usage,
-                format!("this is the card of {}", key.verifier().name()),
-            )
-            .advise(format!("take the card of {name}, or name the other one")));
+            return Err(
+                Failure::usage(format!("this is the card of {}", key.verifier().name()))
+                    .advise(format!("take the card of {name}, or name the other one")),
+            );
         }
         CardContent::Typed(card) if !card.matches_election(election.genesis().as_bytes()) => {
             return Err(
-                Failure::new(Exit::Usage, "this card is for another election")
+                Failure::usage("this card is for another election")
                     .why(format!("the bundle is that of {}", election.id()))
                     .advise("take the card of this election, or give --bundle and --fingerprint of the other one"),
             );
@@ -69,7 +68,7 @@ pub(crate) fn signer(output: Output, election: &Election, short_name: &str) -> O
     // id.
     if !output.can_ask() {
         return Err(
-            Failure::new(Exit::Usage, format!("this is not the listed key of {name}"))
+            Failure::usage(format!("this is not the listed key of {name}"))
                 .why(format!(
                     "what was typed has the key id {}",
                     key.verifier().id()
@@ -90,7 +89,7 @@ pub(crate) fn check_id(key: &SignerKey, printed_id: KeyId) -> Outcome<()> {
     if typed_id == printed_id {
         return Ok(());
     }
-    Err(Failure::new(Exit::Usage, "this is not the card's key")
+    Err(Failure::usage("this is not the card's key")
         .why(format!(
             "what was typed has the key id {typed_id}, the card {printed_id}"
         ))
@@ -163,5 +162,5 @@ fn ask_id() -> Outcome<KeyId> {
                 .ok_or("a key id is 8 of 0-9 and a-f")
         })
         .interact_text()?;
-    KeyId::parse(text.trim()).ok_or_else(|| Failure::new(Exit::Usage, "this is not a key id"))
+    KeyId::parse(text.trim()).ok_or_else(|| Failure::usage("this is not a key id"))
 }

@@ -62,10 +62,9 @@ impl LeafName {
                 let entry = current_report::fetch_entry(connections, *index).await?;
                 Ok(FoundLeaf::from_entry(&entry))
             }
-            (LeafName::Index(index), None) => Err(Failure::new(
-                Exit::Usage,
-                format!("leaf {index} cannot be fetched without a node"),
-            )
+            (LeafName::Index(index), None) => Err(Failure::usage(format!(
+                "leaf {index} cannot be fetched without a node"
+            ))
             .advise("give --nodes host:port,… or name the leaf by its hash or its receipt")),
         }
     }
@@ -144,7 +143,7 @@ async fn fetch_by_hash(hash: &LeafHash, connections: &Connections) -> Outcome<Fo
         .map(|entry| FoundLeaf::from_entry(&entry))
         .filter(|found| found.hash == *hash)
         .ok_or_else(|| {
-            Failure::new(Exit::Usage, "no node has a leaf with this hash")
+            Failure::usage("no node has a leaf with this hash")
                 .advise("check the hash; or give the leaf's number or receipt")
         })
 }

@@ -300,7 +300,7 @@ impl Terminal {
         if output.can_ask() {
             return Ok(Terminal { output });
         }
-        Err(Failure::new(Exit::Usage, "no sheet was given")
+        Err(Failure::usage("no sheet was given")
             .why("standard input is not a terminal")
             .advise("give the sheet as a file; `tally sheet UNIT` prints an empty one"))
     }
@@ -315,7 +315,7 @@ impl Questions for Terminal {
             input = input.default(default.to_string());
         }
         let text = input.interact_text().or_fail(Exit::Interrupted, STOPPED)?;
-        whole_number(&text).map_err(|why| Failure::new(Exit::Usage, why))
+        whole_number(&text).map_err(|why| Failure::usage(why))
     }
 
     fn cell(&mut self, question: &str) -> Outcome<Cell> {

@@ -69,7 +69,7 @@ impl Passphrases {
             return read_text(&file);
         }
         if !output.can_ask() {
-            return Err(Failure::new(Exit::Usage, "the keys are encrypted")
+            return Err(Failure::usage("the keys are encrypted")
                 .advise("give --passphrase-file FILE, or run the command at a terminal"));
         }
         dialoguer::Password::new()
@@ -134,10 +134,12 @@ impl Passphrases {
                     .interact()?;
                 Passphrase::parse(&input).or_fail(Exit::Usage, "this passphrase cannot be used")
             }
-            [] => Err(Failure::new(Exit::Usage, "no passphrase to encrypt with")
+            [] => Err(Failure::usage("no passphrase to encrypt with")
                 .advise("give --passphrase-file FILE, or run the command at a terminal")),
-            [..] => Err(Failure::new(Exit::Usage, "one key has one passphrase")
-                .advise("give --passphrase-file once")),
+            [..] => {
+                Err(Failure::usage("one key has one passphrase")
+                    .advise("give --passphrase-file once"))
+            }
         }
     }
 }
@@ -243,17 +245,14 @@ fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> Outcome<SecretKe
             return failure(path, &error);
         }
         let what = format!("the key in `{}` was not opened", path.display());
-        Failure::new(Exit::Usage, what).why("the passphrase is wrong")
+        Failure::usage(what).why("the passphrase is wrong")
     })
 }
 
 fn passphrase_needed(path: &Path, file: &KeyFile) -> Failure {
-    Failure::new(
-        Exit::Usage,
-        format!("the key in `{}` is encrypted", path.display()),
-    )
-    .why(format!("it is the key of {}", file.verifier().name()))
-    .advise("give --passphrase-file FILE, or run the command at a terminal")
+    Failure::usage(format!("the key in `{}` is encrypted", path.display()))
+        .why(format!("it is the key of {}", file.verifier().name()))
+        .advise("give --passphrase-file FILE, or run the command at a terminal")
 }
 
 /// Why a key file cannot be used.
@@ -261,13 +260,13 @@ pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> Failure {
     let file_name = path.display();
     match error {
         keyfile::Error::Read { source, .. } => {
-            Failure::new(Exit::Usage, format!("cannot read `{file_name}`")).because(source)
+            Failure::usage(format!("cannot read `{file_name}`")).because(source)
         }
         keyfile::Error::Write { source, .. } => {
             Failure::new(Exit::Failed, format!("cannot write `{file_name}`")).because(source)
         }
         keyfile::Error::WrongPassphrase { .. } | keyfile::Error::NeedsPassphrase { .. } => {
-            Failure::new(Exit::Usage, format!("the key in `{file_name}` was not opened"))
+            Failure::usage(format!("the key in `{file_name}` was not opened"))
                 .because(error)
                 .advise("check that the passphrase belongs to this key; `tally key show FILE` names the key")
         }
@@ -277,7 +276,7 @@ pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> Failure {
         | keyfile::Error::OtherKey { .. }
         | keyfile::Error::OtherKind { .. }
         | keyfile::Error::BadPassphrase => {
-            Failure::new(Exit::Usage, format!("`{file_name}` is not a secret key"))
+            Failure::usage(format!("`{file_name}` is not a secret key"))
                 .because(error)
                 .advise("a key is one line that begins with PRIVATE+KEY+, or a file that `tally key` encrypted")
         }

@@ -82,7 +82,7 @@ pub(crate) fn entry_name(note: &SignedNote) -> Outcome<EntryName> {
         .map_or_else(|| leaf.kind().to_string(), ToString::to_string);
     let id = leaf.header().map(|header| header.id);
     id.map(|id| EntryName::new(&subject, &id))
-        .ok_or_else(|| Failure::new(Exit::Usage, "totals are never signed"))
+        .ok_or_else(|| Failure::usage("totals are never signed"))
 }
 
 /// How many copies of one text with different signatures the outbox keeps. It is more than any act needs.

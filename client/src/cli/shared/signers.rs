@@ -8,7 +8,7 @@ use note::{SignatureLine, VerifierKey};
 use receipt::leaf::{Place, Role, Signers};
 use receipt::{Election, Leaf};
 
-use super::{Exit, Failure, Outcome, SessionKey, describe};
+use super::{Failure, Outcome, SessionKey, describe};
 
 /// How two people sign one act.
 pub(crate) const SIGN_TOGETHER: &str = "give --key for each person; or use --sign-only FILE here and `tally sign FILE --key …` on the other person's machine";
@@ -51,10 +51,10 @@ pub(crate) fn check(
         let known_key = known(election, line.name.as_str());
         if let Some((key, holder)) = known_key.filter(|(key, _)| key.claims(line)) {
             if !key.verifies(&text, line) {
-                return Err(Failure::new(
-                    Exit::Invalid,
-                    format!("the signature by `{}` is not valid", line.name),
-                )
+                return Err(Failure::invalid(format!(
+                    "the signature by `{}` is not valid",
+                    line.name
+                ))
                 .advise("the note was changed after it was signed; create it again"));
             }
             check_allowed(&required, leaf.unit(), &holder, line.name.as_str())?;
@@ -67,10 +67,8 @@ pub(crate) fn check(
     for key in keys {
         let name = key.verifier().name().as_str();
         if signers.iter().any(|signer| signer == name) {
-            return Err(
-                Failure::new(Exit::Usage, format!("`{name}` would sign twice"))
-                    .advise("the second person must sign with another key"),
-            );
+            return Err(Failure::usage(format!("`{name}` would sign twice"))
+                .advise("the second person must sign with another key"));
         }
         let holder = match known(election, name) {
             Some((known, holder)) if known == *key.verifier() => Some(holder),
@@ -86,7 +84,7 @@ pub(crate) fn check(
     let needed = needed_signatures(election, leaf);
     if signers.len() > required.most() {
         return Err(
-            Failure::new(Exit::Usage, "too many signatures on this note").why(format!(
+            Failure::usage("too many signatures on this note").why(format!(
                 "only {} sign{} it",
                 required_text(&required),
                 if required.most() == 1 { "s" } else { "" }
@@ -94,10 +92,10 @@ pub(crate) fn check(
         );
     }
     if signers.len() < needed && !may_be_partial {
-        return Err(Failure::new(
-            Exit::Usage,
-            format!("{} must sign this together", required_text(&required)),
-        )
+        return Err(Failure::usage(format!(
+            "{} must sign this together",
+            required_text(&required)
+        ))
         .why(format!("{} of {needed} signatures", signers.len()))
         .advise(SIGN_TOGETHER));
     }
@@ -129,11 +127,9 @@ fn check_allowed(
         Place::Role(role) => format!("a key of role {role}"),
         Place::Slot { unit, slot } => format!("the key of {} of {unit}", describe::holder(*slot)),
     };
-    Err(
-        Failure::new(Exit::Usage, format!("`{name}` cannot sign this"))
-            .why(format!("it is {owner}; {} may", required_text(required)))
-            .advise("`tally key show FILE` shows who owns a key"),
-    )
+    Err(Failure::usage(format!("`{name}` cannot sign this"))
+        .why(format!("it is {owner}; {} may", required_text(required)))
+        .advise("`tally key show FILE` shows who owns a key"))
 }
 
 /// The people who must sign an act.

@@ -112,10 +112,8 @@ impl Signers {
         let keys = self.keys.iter().map(read).collect::<Outcome<_>>()?;
         let mut session = self.options.open(output, keys).await?;
         if self.cards.len() > 1 && !output.can_ask() {
-            return Err(
-                Failure::new(Exit::Usage, "standard input can have only one card")
-                    .advise("run the command at a terminal, where it asks for each card"),
-            );
+            return Err(Failure::usage("standard input can have only one card")
+                .advise("run the command at a terminal, where it asks for each card"));
         }
         for card in &self.cards {
             let key = key_card::signer(output, &session.election, card)?;
@@ -163,7 +161,7 @@ impl SigningSession {
     /// The secret of the first key.
     pub(crate) fn first_key(&self) -> Outcome<&SignerKey> {
         let key = self.keys.first();
-        key.ok_or_else(|| Failure::new(Exit::Usage, "no key was given"))?
+        key.ok_or_else(|| Failure::usage("no key was given"))?
             .open(self.output)
     }
 

@@ -11,7 +11,7 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
 use note::UnixSeconds;
 
-use super::{Exit, Failure, Outcome};
+use super::{Failure, Outcome};
 
 const FORMAT_ADVICE: &str = "write a date and a time, such as `2028-01-31 19:00`, `Jan 31 2028 7pm` or \
                      `2028-01-31 7:00 PM -06:00`";
@@ -44,7 +44,7 @@ impl WrittenTime {
         };
         let unusable = |why: &str| {
             let what = format!("the time {} cannot be used", time.strftime("%F %H:%M"));
-            Failure::new(Exit::Usage, what).why(why)
+            Failure::usage(what).why(why)
         };
         let moment = zone.to_ambiguous_timestamp(time);
         if moment.is_ambiguous() {

@@ -34,7 +34,7 @@ pub(crate) enum PinSource {
 /// Opens the bundle in the folder of `--bundle`.
 pub(crate) fn open_folder(trust: &Trust) -> Outcome<VerifiedElection> {
     let folder = trust.bundle.as_ref().ok_or_else(|| {
-        Failure::new(Exit::Usage, "no election bundle").advise(
+        Failure::usage("no election bundle").advise(
             "give --bundle DIR or set TALLY_BUNDLE; `tally election bundle DIR` fetches one",
         )
     })?;
@@ -70,7 +70,7 @@ pub(crate) fn open_at(
         .or_else(|| bundle_fingerprint(&bundle))
         .ok_or_else(|| {
             let what = format!("there is no manifest in `{}`", folder.display());
-            Failure::new(Exit::Usage, what)
+            Failure::usage(what)
         })?;
     let election = Election::open(&bundle, pin)
         .or_fail(
@@ -108,7 +108,7 @@ pub(crate) async fn open_for_sending(
         (_, Some(fingerprint)) => fingerprint,
         (Some(opened), None) => Fingerprint::of(*opened.election.genesis()),
         (None, None) => {
-            return Err(Failure::new(Exit::Usage, "no election to report to")
+            return Err(Failure::usage("no election to report to")
                 .why("neither a bundle nor a fingerprint was given")
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
         }
@@ -140,9 +140,7 @@ pub(crate) async fn open_for_sending(
                 Err(no_answer("fetch the election bundle", &error))
             }
             (None, error @ (FetchError::Malformed | FetchError::Untrusted(_))) => {
-                Err(Failure::new(
-                    Exit::Invalid,
-                    "the nodes serve another election; nothing was sent",
+                Err(Failure::invalid("the nodes serve another election; nothing was sent",
                 )
                 .because(&error)
                 .advise(
@@ -244,12 +242,9 @@ pub(crate) fn embargoed(action: &str, notice: &str) -> Failure {
 
 /// The failure for a receipt that is not valid.
 pub(crate) fn invalid_receipt(file: &Path, why: String) -> Failure {
-    Failure::new(
-        Exit::Invalid,
-        format!("the receipt `{}` is not valid", file.display()),
-    )
-    .why(why)
-    .advise("`tally receipt verify FILE` shows every check")
+    Failure::invalid(format!("the receipt `{}` is not valid", file.display()))
+        .why(why)
+        .advise("`tally receipt verify FILE` shows every check")
 }
 
 /// What to do about a leaf of a later release.

@@ -36,7 +36,7 @@ pub(crate) fn blocking(answer: &ActEffect) -> Option<&Warning> {
 /// A warning as the reason why nothing was signed.
 pub(crate) fn failure(warning: &Warning, wording: &Wording) -> Failure {
     let failure = if warning.is(Code::TotalsOutdated) || warning.is(Code::TestLineVotes) {
-        Failure::new(Exit::Usage, sentence(warning, wording))
+        Failure::usage(sentence(warning, wording))
     } else {
         let what = "this act cannot be recorded, so nothing was signed";
         Failure::new(Exit::Refused, what).why(sentence(warning, wording))

@@ -25,7 +25,7 @@ pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Out
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
     let state = night.states.iter().find(|state| state.name == name);
     let state = state.ok_or_else(|| {
-        Failure::new(Exit::Usage, format!("`{name}` belongs to another vote"))
+        Failure::usage(format!("`{name}` belongs to another vote"))
             .advise("put the files of each vote into a separate folder")
     })?;
     for other_file in &night.others {

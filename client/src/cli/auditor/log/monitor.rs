@@ -197,7 +197,7 @@ fn event_json(event: &Event) -> Value {
 }
 
 fn damaged_archive(error: &auditor::log::folder::FileError) -> Failure {
-    Failure::new(Exit::Invalid, "the archive is damaged")
+    Failure::invalid("the archive is damaged")
         .because(error)
         .advise("keep it, and continue with an empty folder")
 }

@@ -55,7 +55,7 @@ pub(in crate::cli) fn pin(trust: &Trust, archive: &Path) -> Outcome<Fingerprint>
     }
     let bundle_folder = Folder::at(archive).bundle();
     if !bundle_folder.is_dir() {
-        return Err(Failure::new(Exit::Usage, "no election to archive")
+        return Err(Failure::usage("no election to archive")
             .why("neither a fingerprint nor a bundle was given")
             .advise("give --fingerprint CODE, as it was published before the night"));
     }
@@ -126,17 +126,17 @@ pub(super) fn failure(folder: &Folder, source: &str, error: &ArchiveError) -> Fa
     let what = format!("the log of `{source}` was not archived");
     match error {
         ArchiveError::Source(Trouble::Misbehaved(_)) | ArchiveError::Checkpoint(_) => {
-            Failure::new(Exit::Invalid, what).because(error)
+            Failure::invalid(what).because(error)
         }
         ArchiveError::Source(trouble) => match trouble.embargo() {
             Some(notice) => trust::embargoed("fetch the log", notice),
             None => Failure::new(Exit::NoAnswer, what).because(error),
         },
-        ArchiveError::File(_) => Failure::new(Exit::Invalid, what)
+        ArchiveError::File(_) => Failure::invalid(what)
             .because(error)
             .advise("archive into an empty folder, and keep this one if you need its checkpoint"),
         ArchiveError::Forked(fork) => {
-            let failure = Failure::new(Exit::Invalid, what).because(error);
+            let failure = Failure::invalid(what).because(error);
             match write_evidence_of(folder, fork) {
                 Ok(file) => failure.advise(format!(
                     "both are signed: show `{}` to the party, the campaigns and the press",
@@ -145,7 +145,7 @@ pub(super) fn failure(folder: &Folder, source: &str, error: &ArchiveError) -> Fa
                 Err(error) => failure.because(&error),
             }
         }
-        ArchiveError::Recovered { .. } => Failure::new(Exit::Usage, what).because(error),
+        ArchiveError::Recovered { .. } => Failure::usage(what).because(error),
         ArchiveError::Disk(_) | ArchiveError::Bundle(_) => {
             Failure::new(Exit::Failed, what).because(error)
         }

@@ -239,7 +239,7 @@ pub(in crate::cli) fn verify_failure(path: &Path, error: &VerifyError) -> Failur
             .advise(trust::UPDATE_ADVICE),
         VerifyError::File(FileError::Wrong { .. })
         | VerifyError::Rules { .. }
-        | VerifyError::Bundle(_) => Failure::new(Exit::Invalid, invalid_text)
+        | VerifyError::Bundle(_) => Failure::invalid(invalid_text)
             .because(error)
             .advise("keep this log and your receipts; they prove what was changed"),
         VerifyError::Fault(_) | VerifyError::Stopped => {

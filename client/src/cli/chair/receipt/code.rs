@@ -56,12 +56,11 @@ fn compare(code: &ShortCode, heard_code: &str) -> Outcome<()> {
     let difference = mismatch.map_or_else(String::new, |((own_code, other), number)| {
         format!("group {number} is {own_code} here and {other} there")
     });
-    Err(Failure::new(
-        Exit::Invalid,
-        "the code that you heard belongs to another report",
+    Err(
+        Failure::invalid("the code that you heard belongs to another report")
+            .why(difference)
+            .advise("the other person has another report or other figures: ask them to check"),
     )
-    .why(difference)
-    .advise("the other person has another report or other figures: ask them to check"))
 }
 
 /// A group of a code in the ICAO spelling alphabet, which is clear on the telephone.

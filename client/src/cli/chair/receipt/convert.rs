@@ -54,7 +54,7 @@ impl Convert {
                 trust::require_known_kind(&receipt, &opened.election)?;
                 let valid = verified(&receipt, &opened.election).map_err(|why| {
                     let what = "the receipt is not valid, so it has no level";
-                    Failure::new(Exit::Invalid, what).why(why)
+                    Failure::invalid(what).why(why)
                 })?;
                 form::to_json(&receipt, valid.level())
             }
@@ -69,9 +69,7 @@ impl Convert {
     fn read_receipt(&self) -> Outcome<UnverifiedReceipt> {
         match (super::read_any_form(&self.file)?, &self.note) {
             (Handed::Whole(receipt), _) => Ok(receipt),
-            (Handed::Compact(_), None) => Err(Failure::new(
-                Exit::Usage,
-                "a QR code has only the hash of its report",
+            (Handed::Compact(_), None) => Err(Failure::usage("a QR code has only the hash of its report",
             )
             .advise("give the signed report with --note FILE; the outbox has every report that was sent")),
             (Handed::Compact(compact), Some(note)) => {

@@ -63,9 +63,7 @@ impl Current {
         let unverified = super::read_full(&self.file)?;
         let (_, receipt) = super::require_valid(&self.file, &unverified, &opened.election)?;
         let unit = receipt.leaf().unit().ok_or_else(|| {
-            Failure::new(
-                Exit::Usage,
-                format!(
+            Failure::usage(format!(
                     "the {} of this receipt does not belong to a unit",
                     receipt.leaf().kind()
                 ),

@@ -145,28 +145,20 @@ impl Fetch {
                 return Err(pending_failure(level, &missing));
             }
             FoundReceipt::Unknown => {
-                return Err(Failure::new(
-                    Exit::Usage,
-                    format!("no node has a leaf `{}`", self.name),
-                )
-                .advise("ask for the code again, group by group"));
+                return Err(
+                    Failure::usage(format!("no node has a leaf `{}`", self.name))
+                        .advise("ask for the code again, group by group"),
+                );
             }
         };
         trust::require_known_kind(&unverified, &opened.election)?;
-        let receipt = verified(&unverified, &opened.election).map_err(|why| {
-            Failure::new(Exit::Invalid, "a node sent a receipt that is not valid").why(why)
-        })?;
+        let receipt = verified(&unverified, &opened.election)
+            .map_err(|why| Failure::invalid("a node sent a receipt that is not valid").why(why))?;
         if !is_receipt_of(&leaf, &receipt) {
-            return Err(Failure::new(
-                Exit::Invalid,
-                "a node sent the receipt of another leaf",
-            ));
+            return Err(Failure::invalid("a node sent the receipt of another leaf"));
         }
         if self.level == Level::Final && receipt.level() != ReceiptLevel::Final {
-            return Err(Failure::new(
-                Exit::Invalid,
-                "a node sent a receipt that is not final",
-            ));
+            return Err(Failure::invalid("a node sent a receipt that is not final"));
         }
         files::write_new(&self.out, &receipt.to_bytes())?;
         let file = self.out.display().to_string();

@@ -151,10 +151,7 @@ async fn addition_act(
         let is_added = |leaf: &Leaf| matches!(leaf, Leaf::Roster(it) if it.amendment == amendment);
         let has_key =
             |slot| !holder::holders(&session.election, &log, &key_place(unit, slot)).is_empty();
-        let duplicate_id = Failure::new(
-            Exit::Usage,
-            format!("`{}` is already on the roster", unit.id),
-        );
+        let duplicate_id = Failure::usage(format!("`{}` is already on the roster", unit.id));
         return if SLOTS.into_iter().any(has_key) {
             Err(duplicate_id.why(format!("{} has a key already", listed_unit.name)).advise(format!(
                 "choose another id, or make a single card with `tally key replace --unit {} --print-card FILE`",

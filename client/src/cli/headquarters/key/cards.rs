@@ -144,7 +144,7 @@ impl KeyCards {
         if unknown_ids.is_empty() && !units.is_empty() {
             return Ok(units);
         }
-        Err(Failure::new(Exit::Usage, "no card was printed").why_each(unknown_ids).advise(
+        Err(Failure::usage("no card was printed").why_each(unknown_ids).advise(
             "`tally election show --units` lists the ids; for a precinct that was added later, repeat its \
              `tally roster add` with --print-cards FILE",
         ))
@@ -184,15 +184,14 @@ fn check_roll_key(
     if roll_key.is_some_and(|roll_key| roll_key.to_string() == key.to_string()) {
         return Ok(());
     }
-    Err(Failure::new(
-        Exit::Usage,
-        format!("`{}` is not the key in the roll", path.display()),
+    Err(
+        Failure::usage(format!("`{}` is not the key in the roll", path.display()))
+            .why(format!(
+                "unit {unit}, slot {slot}: the key is {}",
+                key.name()
+            ))
+            .advise("give the bundle and the folder of the same election"),
     )
-    .why(format!(
-        "unit {unit}, slot {slot}: the key is {}",
-        key.name()
-    ))
-    .advise("give the bundle and the folder of the same election"))
 }
 
 impl FromCard {
@@ -213,7 +212,7 @@ impl FromCard {
             key_card::CardContent::Typed(card) => card.seed,
         };
         let name = self.name.clone().ok_or_else(|| {
-            Failure::new(Exit::Usage, "the owner of the key was not given")
+            Failure::usage("the owner of the key was not given")
                 .advise("give --name NAME and --key-id ID as printed on the card")
         })?;
         if self.key_id.is_none() {

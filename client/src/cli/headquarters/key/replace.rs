@@ -124,10 +124,8 @@ impl ReplaceKey {
                 slot: self.slot,
             }),
             (None, Some(role)) => Ok(Place::Role(role)),
-            (None, None) => Err(
-                Failure::new(Exit::Usage, "the owner of the key was not given")
-                    .advise("give --unit, or --role and --person"),
-            ),
+            (None, None) => Err(Failure::usage("the owner of the key was not given")
+                .advise("give --unit, or --role and --person")),
         }
     }
 
@@ -342,7 +340,7 @@ fn revocation(
 ) -> Outcome<Leaf> {
     let old_key = old_key.ok_or_else(|| {
         let what = "this place has no key, so none can be revoked";
-        Failure::new(Exit::Usage, what).advise("give the stolen public key with --replaces FILE")
+        Failure::usage(what).advise("give the stolen public key with --replaces FILE")
     })?;
     Ok(Leaf::Revoke(Revoke {
         header: session.header(),
@@ -383,7 +381,7 @@ async fn current_key(
         ([], Place::Role(role)) => {
             let names: Vec<&str> = holders.iter().map(|holder| holder.name.as_str()).collect();
             Err(
-                Failure::new(Exit::Usage, format!("`{name}` is not a key of role {role}"))
+                Failure::usage(format!("`{name}` is not a key of role {role}"))
                     .why(format!("the role's keys are {}", names.join(", ")))
                     .advise("give the person's name as listed there; `tally enrol` adds a person"),
             )
@@ -391,7 +389,7 @@ async fn current_key(
         (_, _) => {
             let keys: Vec<String> = matching_keys.iter().map(ToString::to_string).collect();
             Err(
-                Failure::new(Exit::Usage, "this place has more than one key")
+                Failure::usage("this place has more than one key")
                     .why(keys.join(", "))
                     .advise("revoke the surplus key with `tally revoke --key-id ID`, or give the lost one with --replaces FILE"),
             )
@@ -409,8 +407,7 @@ fn key_name(election: &ElectionId, place: &Place, person: Option<&str>) -> Outco
         (Place::Role(_), Some(person)) => format!("{election}/hq/{person}"),
         (Place::Role(_), None) => {
             return Err(
-                Failure::new(Exit::Usage, "the owner of the key was not given")
-                    .advise("give --person"),
+                Failure::usage("the owner of the key was not given").advise("give --person")
             );
         }
     };
@@ -423,9 +420,8 @@ fn check_name(key: VerifierKey, name: &KeyName) -> Outcome<VerifierKey> {
     if key.name() == name {
         return Ok(key);
     }
-    Err(Failure::new(
-        Exit::Usage,
-        format!("the new key is named {}, not {name}", key.name()),
+    Err(
+        Failure::usage(format!("the new key is named {}, not {name}", key.name()))
+            .advise("make it again with the same --unit and --slot, or --person"),
     )
-    .advise("make it again with the same --unit and --slot, or --person"))
 }
