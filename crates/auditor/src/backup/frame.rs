@@ -23,11 +23,8 @@ pub(super) fn header(name: &str, size: u64) -> Option<Vec<u8>> {
     }
     let blank_header = build_header(name, size, BLANK_CHECKSUM);
     let checksum: u32 = blank_header.iter().map(|byte| u32::from(*byte)).sum();
-    Some(build_header(
-        name,
-        size,
-        format!("{checksum:06o}\0 ").as_bytes(),
-    ))
+    let checksum = format!("{checksum:06o}\0 ");
+    Some(build_header(name, size, checksum.as_bytes()))
 }
 
 /// A whole archive of texts, in memory; `None` if a name does not fit.

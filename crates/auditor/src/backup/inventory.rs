@@ -110,9 +110,7 @@ impl Inventory {
                 inventory.files.push(parse_item(item)?);
             }
         }
-        let is_sorted = inventory
-            .files
-            .is_sorted_by(|one, next| one.path < next.path);
+        let is_sorted = inventory.files.is_sorted_by(|a, b| a.path < b.path);
         (is_sorted && inventory.text() == text).then_some(inventory)
     }
 

@@ -204,11 +204,8 @@ fn write_item(folder: &Path, item: &Item, bytes: &[u8]) -> Result<File, ReadErro
 /// Makes the names in a folder and in all folders below it durable.
 fn sync_folders(folder: &Path) -> Result<(), ReadError> {
     with_path("sync", folder, Directory::open(folder))?;
-    with_path(
-        "sync",
-        folder,
-        File::open(folder).and_then(|it| it.sync_all()),
-    )?;
+    let synced = File::open(folder).and_then(|it| it.sync_all());
+    with_path("sync", folder, synced)?;
     let entries = with_path("list", folder, std::fs::read_dir(folder))?;
     for entry in entries {
         let path = with_path("list", folder, entry)?.path();

@@ -86,19 +86,14 @@ fn build_inventory(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteE
             path,
         });
     }
-    let Facts {
-        election,
-        checkpoint,
-        endorsed,
-        taken,
-    } = facts;
+    let (election, checkpoint, endorsed) = (facts.election, facts.checkpoint, facts.endorsed);
     Ok(Inventory {
         election: election.id().clone(),
         kind: election.kind(),
         genesis: *election.genesis(),
         origin: checkpoint.origin.clone(),
         manifest: endorsed.manifest,
-        taken: *taken,
+        taken: facts.taken,
         size: checkpoint.size,
         root: checkpoint.root,
         level: endorsed.level,
@@ -151,10 +146,8 @@ fn pack(folder: &Path, target: &Path, mode: u32, inventory: &Inventory) -> Resul
     append(INVENTORY, inventory.text().as_bytes())?;
     for item in &inventory.files {
         let source = folder.join(&item.path);
-        append(
-            &item.path,
-            &with_path("read", &source, std::fs::read(&source))?,
-        )?;
+        let bytes = with_path("read", &source, std::fs::read(&source))?;
+        append(&item.path, &bytes)?;
     }
     with_path("write", target, writer.write_all(&frame::TRAILER))?;
     let file = writer.into_inner().map_err(io::IntoInnerError::into_error);

@@ -343,16 +343,13 @@ impl Archive {
 
     /// Writes the receipts of amendments from the leaves. A source's bundle may have fewer or more than this tree.
     fn write_amendments(&self, signed: &SignedCheckpoint) -> Result<(), ArchiveError> {
-        let (from, size) = (
-            self.searched_leaves.load(Ordering::Relaxed),
-            self.tree.size(),
-        );
+        let from = self.searched_leaves.load(Ordering::Relaxed);
+        let size = self.tree.size();
         let files = EntryBundle::all_of(size).into_iter();
         for file in files.filter(|file| file.leaves().end > from) {
             // `verify` names a damaged file. It must not keep the archive from growing.
-            let entries = file
-                .leaves()
-                .zip(self.folder.entries(&file).unwrap_or_default());
+            let entries = self.folder.entries(&file).unwrap_or_default();
+            let entries = file.leaves().zip(entries);
             for (index, entry) in entries.filter(|(_, entry)| Amend::begins(entry)) {
                 let leaf = LeafIndex::new(index);
                 let name = format!("{BUNDLE}/{}", bundle::amendment_name(leaf));
@@ -405,24 +402,14 @@ pub(super) const EVIDENCE: &str = "evidence";
 /// can then verify that they contradict each other.
 pub fn write_evidence_of(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> {
     let (ours, theirs) = (fork.ours.checkpoint(), fork.theirs.checkpoint());
-    let mut root_prefix = theirs.root.to_hex();
-    root_prefix.truncate(8);
-    let file = format!(
-        "{EVIDENCE}/fork-{}-{}-{root_prefix}.txt",
-        ours.size, theirs.size
-    );
-    let finding = match fork.root {
-        Some(root) if ours.size == theirs.size => {
-            let root = root.to_hex();
-            format!(
-                "Both cover {} leaves but have different roots; ours is {root}.",
-                ours.size
-            )
+    let (our_size, their_size, their_root) = (ours.size, theirs.size, theirs.root.to_hex());
+    let file = format!("{EVIDENCE}/fork-{our_size}-{their_size}-{their_root:.8}.txt");
+    let finding = match fork.root.map(|root| root.to_hex()) {
+        Some(root) if our_size == their_size => {
+            format!("Both cover {our_size} leaves but have different roots; ours is {root}.")
         }
         Some(root) => format!(
-            "The leaves that lead to the first have the root {} at {} leaves, not the second's.",
-            root.to_hex(),
-            theirs.size
+            "The leaves that lead to the first have the root {root} at {their_size} leaves, not the second's."
         ),
         None => {
             "The leaves that lead to the second are not those that lead to the first.".to_owned()

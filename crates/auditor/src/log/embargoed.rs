@@ -21,11 +21,8 @@ pub(super) const UNPROVEN: &str = "cannot be shown to be one log";
 
 /// The largest checkpoint in the folder, with or without its leaves.
 pub(super) fn newest(archive: &Archive) -> Result<Option<SignedCheckpoint>, FileError> {
-    let checkpoints = archive
-        .folder()
-        .checkpoint_in(FILE)?
-        .into_iter()
-        .chain(archive.checkpoint().cloned());
+    let saved = archive.folder().checkpoint_in(FILE)?;
+    let checkpoints = saved.into_iter().chain(archive.checkpoint().cloned());
     Ok(checkpoints.max_by_key(|signed| signed.checkpoint().size))
 }
 
@@ -100,14 +97,10 @@ async fn proven_root(source: &Source, old: &Checkpoint, new: &Checkpoint) -> Opt
     // proof for one leaf less begins with the nodes that make up the root: two leaves, then their left siblings.
     let size = Some(old.size.get()).filter(|size| size.is_power_of_two() && *size > 2)?;
     let smaller_size = TreeSize::new(size.saturating_sub(1));
-    let hashes = source
-        .consistency(smaller_size, new.size)
-        .await
-        .ok()?
-        .hashes;
+    let proof = source.consistency(smaller_size, new.size).await.ok()?;
     let levels = usize::try_from(size.ilog2()).ok()?;
     let ([left, right, siblings @ ..], upper_hashes) =
-        hashes.split_at_checked(levels.checked_add(1)?)?
+        proof.hashes.split_at_checked(levels.checked_add(1)?)?
     else {
         return None;
     };

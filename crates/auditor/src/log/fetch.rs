@@ -69,11 +69,8 @@ pub async fn fetch_checkpoint(
         })
         .await?;
     let root = Hash::from_slice(&answer.root);
-    Ok((
-        answer.checkpoint.to_vec(),
-        TreeSize::new(answer.tree_size),
-        root,
-    ))
+    let size = TreeSize::new(answer.tree_size);
+    Ok((answer.checkpoint.to_vec(), size, root))
 }
 
 /// Applies all leaves in order by the ledger's own rules and returns the state that they lead to: heads,

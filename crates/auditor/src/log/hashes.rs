@@ -88,10 +88,8 @@ impl Nodes for Hashes {
         let child_level = level.saturating_sub(1);
         let left = index.checked_mul(2).ok_or(no_node)?;
         let right = left.checked_add(1).ok_or(no_node)?;
-        Ok(node_hash(
-            &self.node(child_level, left)?,
-            &self.node(child_level, right)?,
-        ))
+        let child = |index| self.node(child_level, index);
+        Ok(node_hash(&child(left)?, &child(right)?))
     }
 }
 

@@ -279,12 +279,9 @@ impl Monitor {
         };
         let signed = match answer {
             Ok(signed) if self.is_of_log(&signed) => signed,
-            Ok(_) => {
-                let what = "no node of this log has signed its checkpoint".to_owned();
-                events.push(Event::Trouble { source, what });
-                return Ok(());
-            }
-            Err(what) => {
+            unusable => {
+                let unsigned = || "no node of this log has signed its checkpoint".to_owned();
+                let what = unusable.err().unwrap_or_else(unsigned);
                 events.push(Event::Trouble { source, what });
                 return Ok(());
             }

@@ -54,10 +54,8 @@ pub fn open_with(
     fingerprint: Fingerprint,
 ) -> Result<Election, VerifyError> {
     let tree = checkpoint_tree(folder)?;
-    Ok(Election::open(
-        &with_leaf_indices(bundle, &tree),
-        fingerprint,
-    )?)
+    let bundle = with_leaf_indices(bundle, &tree);
+    Ok(Election::open(&bundle, fingerprint)?)
 }
 
 /// The tree that the folder's checkpoint covers.
@@ -142,23 +140,14 @@ fn receipts(
         let receipt =
             UnverifiedReceipt::parse(bytes).map_err(|error| wrong_file(name, error.to_string()))?;
         let checkpoint = receipt.checkpoint().checkpoint();
-        let is_of_this_log = tree.leaf(receipt.index().get())
-            == Some(*receipt.leaf_hash().as_hash())
-            && tree.root_at(checkpoint.size) == Some(checkpoint.root)
-            && receipt
-                .proof()
-                .verify(
-                    receipt.index(),
-                    checkpoint.size,
-                    receipt.leaf_hash(),
-                    &checkpoint.root,
-                )
-                .is_ok();
+        let (index, hash, proof) = (receipt.index(), receipt.leaf_hash(), receipt.proof());
+        let (size, root) = (checkpoint.size, checkpoint.root);
+        let is_of_this_log = tree.leaf(index.get()) == Some(*hash.as_hash())
+            && tree.root_at(size) == Some(root)
+            && proof.verify(index, size, hash, &root).is_ok();
         if !is_of_this_log {
-            return Err(wrong_file(
-                name,
-                "it is not a receipt of a leaf of this log",
-            ));
+            let what = "it is not a receipt of a leaf of this log";
+            return Err(wrong_file(name, what));
         }
         let note = name.replace(RECEIPT, NOTE);
         let is_of_later_kind = manifests.iter().any(|(first_note, manifest)| {
@@ -167,7 +156,7 @@ fn receipts(
         });
         let is_of_manifest = !is_of_later_kind && !Amend::begins(receipt.entry());
         if is_of_manifest && files.get(&note).map(Vec::as_slice) != Some(receipt.entry()) {
-            let what = format!("it is not leaf {} of the log", receipt.index());
+            let what = format!("it is not leaf {index} of the log");
             return Err(wrong_file(&note, what));
         }
         parsed.push((name.clone(), receipt));

@@ -119,18 +119,13 @@ impl Source {
                         .get_consistency_proof(v1::GetConsistencyProofRequest { from, to })
                         .await
                 });
-                let hashes: Option<_> = answer
-                    .await?
-                    .hashes
-                    .iter()
-                    .map(|hash| Hash::from_slice(hash))
-                    .collect();
+                let hashes = answer.await?.hashes;
+                let hashes: Option<_> = hashes.iter().map(|hash| Hash::from_slice(hash)).collect();
                 hashes.map(|hashes| ConsistencyProof { hashes })
             }
             Self::Web(web) => {
-                let body = web
-                    .require(&format!("v1/consistency?from={from}&to={to}"))
-                    .await?;
+                let path = format!("v1/consistency?from={from}&to={to}");
+                let body = web.require(&path).await?;
                 AddCheckpoint::parse(&body).ok().map(|body| body.proof)
             }
         };
@@ -154,9 +149,6 @@ impl Source {
             },
         }
     }
-}
-
-impl Source {
     /// Adds the receipts that show that the bundle's versions are in force, as far as this source has
     /// them.
     pub async fn shown(&self, bundle: Bundle, election: Election) -> (Bundle, Election) {

@@ -199,25 +199,17 @@ pub struct Endorsed {
 pub fn judge(signed: &SignedCheckpoint, election: &Election) -> Result<Endorsed, VerifyError> {
     let checkpoint = signed.checkpoint();
     let invalid = |what: String| VerifyError::from(FileError::wrong(CHECKPOINT, what));
+    let origin = &checkpoint.origin;
     let version = election
-        .in_force(&checkpoint.origin, checkpoint.size)
-        .ok_or_else(|| {
-            invalid(format!(
-                "`{}` is not a log of this election",
-                checkpoint.origin
-            ))
-        })?;
+        .in_force(origin, checkpoint.size)
+        .ok_or_else(|| invalid(format!("`{origin}` is not a log of this election")))?;
     let receipt_check = version.receipt_policy().evaluate(signed);
     let final_policy = version.final_policy();
     let final_check = final_policy.map(|policy| policy.evaluate(signed));
-    let failing = final_check
-        .iter()
-        .flat_map(|final_check| &final_check.failing);
+    let failing = final_check.iter().flat_map(|it| &it.failing);
     if let Some(line) = receipt_check.failing.iter().chain(failing).next() {
-        return Err(invalid(format!(
-            "the signature of `{}` does not verify",
-            line.name
-        )));
+        let what = format!("the signature of `{}` does not verify", line.name);
+        return Err(invalid(what));
     }
     if !receipt_check.met && !receipt_check.unknown.is_empty() {
         return Err(VerifyError::NewerBundle);
@@ -228,21 +220,14 @@ pub fn judge(signed: &SignedCheckpoint, election: &Election) -> Result<Endorsed,
             "only {count} of this election's nodes cosigned it, which is not a majority"
         )));
     }
-    let is_final = final_check
-        .as_ref()
-        .is_some_and(|final_check| final_check.met);
+    let level = match &final_check {
+        Some(check) if check.met => Level::Final,
+        Some(_) | None => Level::Receipt,
+    };
     let mut signers = receipt_check.witnesses;
-    signers.extend(
-        final_check
-            .into_iter()
-            .flat_map(|final_check| final_check.witnesses),
-    );
+    signers.extend(final_check.into_iter().flat_map(|it| it.witnesses));
     Ok(Endorsed {
-        level: if is_final {
-            Level::Final
-        } else {
-            Level::Receipt
-        },
+        level,
         signers: signers.into_iter().collect(),
         manifest: version.manifest().version,
     })
@@ -325,14 +310,9 @@ fn check_manifest_positions(
         let Some(leaf) = version.leaf().filter(|leaf| leaf.get() < tree.size().get()) else {
             continue;
         };
-        let manifest_note = bundle
-            .manifests
-            .iter()
-            .find(|bundled| bundled.note.text_hash() == *version.hash());
-        let is_in_place = manifest_note
-            .map(|manifest_note| *manifest_note.note.leaf_hash().as_hash())
-            == tree.leaf(leaf.get());
-        if !is_in_place {
+        let mut notes = bundle.manifests.iter().map(|bundled| &bundled.note);
+        let note = notes.find(|note| note.text_hash() == *version.hash());
+        if note.map(|note| *note.leaf_hash().as_hash()) != tree.leaf(leaf.get()) {
             let file = format!("bundle/manifest-{}.note", version.manifest().version);
             let entries = bundle_of(leaf.get(), tree.size()).path();
             let what = format!("it is not leaf {leaf}, which is in `{entries}`");
@@ -394,10 +374,7 @@ fn outdated_error(
 ) -> Option<VerifyError> {
     let file = bundle_of(index, tree.size());
     let entries = folder.entries(&file).unwrap_or_default();
-    let (_, entry) = file
-        .leaves()
-        .zip(entries)
-        .find(|(leaf_index, _)| *leaf_index == index)?;
+    let (_, entry) = file.leaves().zip(entries).find(|(it, _)| *it == index)?;
     if is_unknown_version(election, &entry) {
         return Some(VerifyError::NewerBundle);
     }
