@@ -186,10 +186,8 @@ async fn fetch_matching(
         Ok(fetched) if is_enough(&fetched.1) => Ok(fetched),
         Ok(fetched) => {
             let versions = fetched.1.versions().len();
-            if best
-                .as_ref()
-                .is_none_or(|(_, best)| best.versions().len() < versions)
-            {
+            let best_versions = best.as_ref().map(|(_, best)| best.versions().len());
+            if best_versions.is_none_or(|best| best < versions) {
                 best = Some(fetched);
             }
             Err(Trouble::Misbehaved("its bundle is not newer".to_owned()))
@@ -201,10 +199,7 @@ async fn fetch_matching(
         }
     };
     let fetched = connections.any_that(connection::get_bundle, accept).await;
-    match (
-        fetched.map_or_else(|error| best.ok_or(error), Ok),
-        rejection,
-    ) {
+    match (fetched.or_else(|error| best.ok_or(error)), rejection) {
         (Ok((bundle, election)), _) => Ok(shown(connections, bundle, election).await),
         (Err(_), Some(rejection)) => Err(rejection),
         (Err(error), None) => Err(error.into()),

@@ -49,6 +49,14 @@ impl Handed {
             _ => Ok(Self::Whole(UnverifiedReceipt::parse(bytes)?)),
         }
     }
+
+    /// The code that people read to each other.
+    pub fn code(&self) -> ShortCode {
+        match self {
+            Self::Whole(receipt) => receipt.code(),
+            Self::Compact(compact) => compact.code(),
+        }
+    }
 }
 
 /// Whether bytes have the mark of a receipt. If they do but are not a receipt, they were one and have
@@ -59,16 +67,6 @@ pub fn was_receipt(bytes: &[u8]) -> bool {
     text.contains("c2sp.org/tlog-proof@v1")
         || text.contains(ReceiptJson::FORMAT)
         || text.trim_start().starts_with("PT1:")
-}
-
-impl Handed {
-    /// The code that people read to each other.
-    pub fn code(&self) -> ShortCode {
-        match self {
-            Self::Whole(receipt) => receipt.code(),
-            Self::Compact(compact) => compact.code(),
-        }
-    }
 }
 
 /// The JSON form, on one line.
@@ -102,12 +100,8 @@ pub fn from_json(bytes: &[u8]) -> Result<UnverifiedReceipt, FormError> {
     let entry = b64::decode(&json.entry).ok_or_else(|| invalid("`entry` is not base64"))?;
     let checkpoint = SignedCheckpoint::parse(json.checkpoint.as_bytes())
         .map_err(|error| FormError::Json(format!("the checkpoint: {error}")))?;
-    let receipt = UnverifiedReceipt::build(
-        entry,
-        LeafIndex::new(json.index),
-        InclusionProof { hashes },
-        checkpoint,
-    );
+    let index = LeafIndex::new(json.index);
+    let receipt = UnverifiedReceipt::build(entry, index, InclusionProof { hashes }, checkpoint);
     // A receipt must also be valid as a file, whose grammar limits sizes and numbers.
     Ok(UnverifiedReceipt::parse(&receipt.to_bytes())?)
 }

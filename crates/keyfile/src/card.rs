@@ -165,11 +165,9 @@ pub fn card_seed(secret: [u8; 16]) -> [u8; 32] {
 pub fn card_chunks(seed: &[u8; 32], genesis: &[u8; 32]) -> Vec<String> {
     let (form, data) = match seed.strip_suffix(SEED_SUFFIX) {
         Some(secret) => {
-            let election = fingerprint_prefix(genesis).into_iter();
-            (
-                CardForm::Short,
-                election.chain(to_symbols(secret)).collect(),
-            )
+            let mut symbols = fingerprint_prefix(genesis).to_vec();
+            symbols.extend(to_symbols(secret));
+            (CardForm::Short, symbols)
         }
         None => (CardForm::Long, to_symbols(seed)),
     };
@@ -238,12 +236,8 @@ pub fn parse_card(text: &str) -> Result<TypedCard, BadCard> {
 
 /// The values of the symbols, or the first character that is not a symbol.
 fn symbols_in(text: &str) -> Result<Vec<u8>, char> {
-    let symbol = text
-        .chars()
-        .filter(|symbol| !symbol.is_whitespace() && *symbol != '-');
-    symbol
-        .map(|symbol| crockford::value(symbol).ok_or(symbol))
-        .collect()
+    let symbols = text.chars().filter(|it| !it.is_whitespace() && *it != '-');
+    symbols.map(|it| crockford::value(it).ok_or(it)).collect()
 }
 
 /// The first ten bits, with which the election's fingerprint begins.

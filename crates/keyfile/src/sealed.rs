@@ -45,11 +45,8 @@ pub(crate) fn seal(
         parameters: None,
     };
     let seed = pkcs8::der::asn1::OctetStringRef::new(&seed).map_err(encode_error)?;
-    let pem = encrypt(
-        &PrivateKeyInfoRef::new(algorithm, seed),
-        passphrase,
-        salting,
-    )?;
+    let info = PrivateKeyInfoRef::new(algorithm, seed);
+    let pem = encrypt(&info, passphrase, salting)?;
     Ok(format!("{}\n{pem}", key.verifier()))
 }
 

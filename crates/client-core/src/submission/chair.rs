@@ -72,23 +72,16 @@ impl Report {
 
 /// A chair's signed report.
 pub fn report(header: Header, report: Report, key: &SignerKey) -> Result<SignedNote, NoteError> {
-    let Report {
-        unit,
-        seq,
-        supersedes,
-        worksheet,
-        evidence,
-    } = report;
     let leaf = Leaf::from(Submission {
         header,
-        unit,
-        seq,
-        supersedes,
+        unit: report.unit,
+        seq: report.seq,
+        supersedes: report.supersedes,
         channel: None,
         voucher: None,
         figures: Figures {
-            worksheet,
-            evidence,
+            worksheet: report.worksheet,
+            evidence: report.evidence,
         },
     });
     sign(&leaf, &[key])

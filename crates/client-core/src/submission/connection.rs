@@ -175,11 +175,8 @@ impl Connections {
     /// The request for a call that reads figures. Make it inside `ask`, which is called again after a refusal.
     pub fn request<T>(&self, message: T) -> tonic::Request<T> {
         let mut request = tonic::Request::new(message);
-        if let Some(header) = self
-            .read_key
-            .as_ref()
-            .and_then(|key| key.authorization().clone())
-        {
+        let key = self.read_key.as_ref();
+        if let Some(header) = key.and_then(|key| key.authorization().clone()) {
             request.metadata_mut().insert("authorization", header);
         }
         request
@@ -198,10 +195,8 @@ impl Connections {
             Ok(answer) => return Ok(answer),
             Err(refusal) => refusal,
         };
-        self.read_key
-            .as_ref()
-            .and_then(|key| key.renew(&refusal))
-            .ok_or(refusal)?;
+        let key = self.read_key.as_ref();
+        key.and_then(|key| key.renew(&refusal)).ok_or(refusal)?;
         ask(channel.clone()).await
     }
 
@@ -366,11 +361,8 @@ impl Connections {
         let Some((_, channel)) = self.nodes.get(node) else {
             return Err(Trouble::Unreachable("no such node".to_owned()));
         };
-        with_timeout(
-            timeout.saturating_add(GRACE_PERIOD),
-            self.call(channel, &ask),
-        )
-        .await
+        let timeout = timeout.saturating_add(GRACE_PERIOD);
+        with_timeout(timeout, self.call(channel, &ask)).await
     }
 
     /// Asks every node at once; the answers are in the order of the addresses.
@@ -509,17 +501,11 @@ fn requested_pause(status: &tonic::Status) -> Duration {
 /// Converts a refusal. The node's texts are cleaned, so they are safe to show and to store.
 impl From<v1::Refusal> for Refused {
     fn from(refusal: v1::Refusal) -> Refused {
-        let v1::Refusal {
-            code,
-            message,
-            advice,
-            leaf_index,
-        } = refusal;
         Refused {
-            code: cause::sanitise(&code),
-            message: cause::sanitise(&message),
-            advice: cause::sanitise(&advice),
-            leaf_index,
+            code: cause::sanitise(&refusal.code),
+            message: cause::sanitise(&refusal.message),
+            advice: cause::sanitise(&refusal.advice),
+            leaf_index: refusal.leaf_index,
         }
     }
 }

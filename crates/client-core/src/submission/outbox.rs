@@ -150,10 +150,8 @@ impl<D: Disk> Outbox<D> {
         match self.disk.read(&file) {
             Ok(stored) if stored == note => {
                 // An earlier run may have stopped after the rename and before the sync of the directory.
-                return self
-                    .disk
-                    .sync_directory()
-                    .map_err(disk_error("keep a note"));
+                let synced = self.disk.sync_directory();
+                return synced.map_err(disk_error("keep a note"));
             }
             Ok(_) => return Err(Error::NameTaken(name.clone())),
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
@@ -245,9 +243,8 @@ impl<D: Disk> Outbox<D> {
         name: &EntryName,
         suffix: &str,
     ) -> Result<Option<T>, Error> {
-        Ok(self
-            .read(name, suffix)?
-            .and_then(|bytes| serde_json::from_slice(&bytes).ok()))
+        let bytes = self.read(name, suffix)?;
+        Ok(bytes.and_then(|bytes| serde_json::from_slice(&bytes).ok()))
     }
 }
 

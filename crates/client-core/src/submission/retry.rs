@@ -192,17 +192,15 @@ where
                 slow_nodes.mark_responsive(node);
                 if matches!(delivery, Delivery::Refused { .. }) {
                     // A refusal that did not end the delivery marked its node as slow. Undo that.
-                    progress
-                        .refusals
-                        .keys()
-                        .for_each(|node| slow_nodes.mark_responsive(*node));
+                    for node in progress.refusals.keys() {
+                        slow_nodes.mark_responsive(*node);
+                    }
                 }
                 return delivery;
             }
             slow_nodes.mark_slow(node, clock.monotonic());
-            ask_at = clock
-                .monotonic()
-                .saturating_add(progress.pause(schedule, node));
+            let pause = progress.pause(schedule, node);
+            ask_at = clock.monotonic().saturating_add(pause);
         }
     }
     Delivery::NotYet(progress.not_yet)
@@ -352,10 +350,8 @@ impl Progress {
             let codes = self.refusals.values().map(|(refusal, _)| &refusal.code);
             codes.filter(|other| *other == code).count()
         };
-        let commonest = self
-            .refusals
-            .iter()
-            .max_by_key(|(_, (refusal, _))| same_code_count(&refusal.code));
+        let refusals = self.refusals.iter();
+        let commonest = refusals.max_by_key(|(_, (refusal, _))| same_code_count(&refusal.code));
         let (node, (refusal, head)) = commonest.ok_or(minority_error)?;
         Ok(Delivery::Refused {
             refusal: refusal.clone(),
@@ -374,17 +370,11 @@ impl Progress {
         }
         self.failures = 0;
         let factor = 2_u32.saturating_pow(self.cycles.min(16));
-        let jitter = self
-            .jitter
-            .iter()
-            .cycle()
-            .nth(usize::try_from(self.cycles).unwrap_or(0))
-            .copied();
+        let cycle = usize::try_from(self.cycles).unwrap_or(0);
+        let jitter = self.jitter.iter().cycle().nth(cycle).copied();
         self.cycles = self.cycles.saturating_add(1);
-        let pause = schedule
-            .first_pause
-            .saturating_mul(factor)
-            .min(schedule.longest_pause);
+        let pause = schedule.first_pause.saturating_mul(factor);
+        let pause = pause.min(schedule.longest_pause);
         // Wait between half and the whole pause, so that a thousand clients do not return at the same
         // time.
         let half = pause.checked_div(2).unwrap_or(pause);

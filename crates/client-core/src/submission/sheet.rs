@@ -172,15 +172,12 @@ impl Sheet {
 
     /// Converts the sheet for `caucus` to check.
     pub fn to_raw(&self) -> Result<RawWorksheet, BadSheet> {
+        let ties = self.ties.iter().map(Game::to_raw);
         Ok(RawWorksheet {
             unit: self.unit.trim().to_owned(),
             room: self.room.clone(),
             groups: self.groups.clone(),
-            ties: self
-                .ties
-                .iter()
-                .map(Game::to_raw)
-                .collect::<Result<_, _>>()?,
+            ties: ties.collect::<Result<_, _>>()?,
         })
     }
 
@@ -249,9 +246,8 @@ fn blank_table(contest_rules: &Rules) -> String {
     }
     // A table has each key once, so a group with the id of an `each` number gets a table of its own.
     let has_column_name = |group: &&Group| {
-        own_columns
-            .iter()
-            .any(|it| it.id.as_str() == group.id.as_str())
+        let id = group.id.as_str();
+        own_columns.iter().any(|it| it.id.as_str() == id)
     };
     let (clashing_groups, groups): (Vec<_>, Vec<_>) =
         contest_rules.groups().iter().partition(has_column_name);
@@ -299,18 +295,11 @@ fn read_exactly<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
 impl Game {
     /// Converts the game for `caucus` to check.
     pub fn to_raw(&self) -> Result<RawTie, BadSheet> {
-        let kind = TieKind::parse(&self.kind).ok_or_else(|| {
-            BadSheet(format!(
-                "a tie is `award`, `reduce` or `merge`, not `{}`",
-                self.kind
-            ))
-        })?;
-        let by = Chance::parse(&self.by).ok_or_else(|| {
-            BadSheet(format!(
-                "a tie is settled by `coin`, `straws` or `cards`, not `{}`",
-                self.by
-            ))
-        })?;
+        let Game { kind, by, .. } = self;
+        let bad_kind = format!("a tie is `award`, `reduce` or `merge`, not `{kind}`");
+        let kind = TieKind::parse(kind).ok_or(BadSheet(bad_kind))?;
+        let bad_chance = format!("a tie is settled by `coin`, `straws` or `cards`, not `{by}`");
+        let by = Chance::parse(by).ok_or(BadSheet(bad_chance))?;
         Ok(RawTie {
             kind,
             groups: self.groups.clone(),

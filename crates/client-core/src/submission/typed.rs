@@ -55,9 +55,7 @@ impl Visitor<'_> for NumberVisitor {
     }
 
     fn visit_u64<E: Error>(self, number: u64) -> Result<Self::Value, E> {
-        whole_number(&number.to_string())
-            .map(Some)
-            .map_err(E::custom)
+        self.visit_str(&number.to_string())
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<Self::Value, E> {
