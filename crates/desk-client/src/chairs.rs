@@ -19,8 +19,6 @@ pub fn chair_lists(
         time,
         chairs,
     };
-    Ok(signed_in_parts(chairs, make_list, registrar)?
-        .into_iter()
-        .map(|note| DeskRequest::Chairs { note })
-        .collect())
+    let notes = signed_in_parts(chairs, make_list, registrar)?.into_iter();
+    Ok(notes.map(|note| DeskRequest::Chairs { note }).collect())
 }

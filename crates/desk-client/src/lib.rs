@@ -30,10 +30,10 @@ use merkle::{Hash, sha256};
 use note::{NoteError, SignedNote, SignerKey};
 use reqwest::{RequestBuilder, StatusCode};
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 
 pub use chairs::chair_lists;
-pub use reported::images_of;
-pub use reported::reported_images;
+pub use reported::{images_of, reported_images};
 pub use requests::{call_question, request};
 pub use session::Session;
 pub use staff::{Card, enrolment_leaf, notes_of, notes_with_keys};
@@ -138,11 +138,8 @@ impl Desks {
 
     /// The desk without a session, from each node that answers.
     pub async fn each(&self) -> Vec<Desk> {
-        let calls = self.nodes.iter().map(|node| {
-            let request = self.client.get(format!("{node}/v1/headquarters"));
-            async move { parse_answer(&send_request(request).await?) }
-        });
-        let answers: Vec<Result<Desk, NotDone>> = futures::future::join_all(calls).await;
+        let request = |node: &str| self.client.get(format!("{node}/v1/headquarters"));
+        let answers = self.ask_all::<Desk>(request).await;
         answers.into_iter().flatten().collect()
     }
 
@@ -154,7 +151,7 @@ impl Desks {
         }
         let calls = self.nodes.iter().map(|node| {
             let request = self.client.get(format!("{node}/v1/status"));
-            Box::pin(async move { parse_answer::<Status>(&send_request(request).await?) })
+            Box::pin(fetch_json::<Status>(request))
         });
         let mut answers: FuturesUnordered<_> = calls.collect();
         while let Some(answer) = answers.next().await {
@@ -168,12 +165,11 @@ impl Desks {
     /// Sends the same request to every node, and returns each answer.
     pub async fn ask_each(&self, request: &DeskRequest) -> Vec<Result<Desk, NotDone>> {
         let body = serde_json::to_vec(request).unwrap_or_default();
-        let calls = self.nodes.iter().map(|node| {
+        let request = |node: &str| {
             let builder = self.client.post(format!("{node}/v1/headquarters/acts"));
-            let builder = builder.body(body.clone());
-            async move { parse_answer(&send_request(builder).await?) }
-        });
-        futures::future::join_all(calls).await
+            builder.body(body.clone())
+        };
+        self.ask_all(request).await
     }
 
     /// Sends a request for the person who is signed in with this session.
@@ -192,13 +188,10 @@ impl Desks {
         let mut offset = 0;
         loop {
             let remaining = bytes.get(offset..).unwrap_or_default();
-            let chunk = remaining
-                .get(..IMAGE_PART_BYTES)
-                .unwrap_or(remaining)
-                .to_vec();
+            let chunk = remaining.get(..IMAGE_PART_BYTES).unwrap_or(remaining);
             let path = format!("/v1/images/{}/from/{offset}", hash.to_hex());
             let answer = self
-                .ask_any(|client, node| client.post(format!("{node}{path}")).body(chunk.clone()));
+                .ask_any(|client, node| client.post(format!("{node}{path}")).body(chunk.to_vec()));
             let progress: UploadProgress = parse_answer(&answer.await?)?;
             if progress.stored {
                 return Ok(hash);
@@ -229,11 +222,8 @@ impl Desks {
 
     /// Every stored photograph. `request` is a registrar's signed request to read.
     pub async fn photographs(&self, request: &SignedNote) -> Result<Vec<Photograph>, NotDone> {
-        parse_answer(
-            &self
-                .read_signed(request, "/v1/headquarters/photographs")
-                .await?,
-        )
+        let answer = self.read_signed(request, "/v1/headquarters/photographs");
+        parse_answer(&answer.await?)
     }
 
     /// As [`Self::image`], for a registrar.
@@ -250,6 +240,15 @@ impl Desks {
                 .header("authorization", &authorization)
         })
         .await
+    }
+
+    /// Asks every node at once. The answers are in the order of the nodes.
+    async fn ask_all<T: DeserializeOwned>(
+        &self,
+        request: impl Fn(&str) -> RequestBuilder,
+    ) -> Vec<Result<T, NotDone>> {
+        let calls = self.nodes.iter().map(|node| fetch_json(request(node)));
+        futures::future::join_all(calls).await
     }
 
     /// Asks one node after the other until one has an answer.
@@ -341,7 +340,11 @@ fn signed_in_parts<T: Clone, S: Signable>(
     Ok(notes)
 }
 
-fn parse_answer<T: for<'de> Deserialize<'de>>(body: &[u8]) -> Result<T, NotDone> {
+async fn fetch_json<T: DeserializeOwned>(request: RequestBuilder) -> Result<T, NotDone> {
+    parse_answer(&send_request(request).await?)
+}
+
+fn parse_answer<T: DeserializeOwned>(body: &[u8]) -> Result<T, NotDone> {
     serde_json::from_slice(body)
         .map_err(|error| NotDone::Unavailable(format!("an answer that makes no sense: {error}")))
 }

@@ -14,10 +14,7 @@ pub fn compare(node_offers: &[Vec<Offer>], majority: usize) -> (Vec<Offer>, Vec<
             continue;
         }
         visited.push(offer);
-        let node_count = node_offers
-            .iter()
-            .filter(|offers| offers.contains(offer))
-            .count();
+        let node_count = node_offers.iter().filter(|it| it.contains(offer)).count();
         if node_count >= majority {
             agreed.push(offer.clone());
         } else {

@@ -1,19 +1,15 @@
 //! The checklist before the night, as each node has it.
 
-use futures::future::join_all;
 use headquarters::readiness::{Findings, Readiness};
 use note::{NoteError, SignerKey};
 
-use crate::{Desks, NotDone, parse_answer, send_request, sign_note};
+use crate::{Desks, NotDone, sign_note};
 
 impl Desks {
     /// Each node's own checks, in the order of the nodes.
     pub async fn readiness(&self) -> Vec<Result<Readiness, NotDone>> {
-        let calls = self.nodes.iter().map(|node| {
-            let request = self.client.get(format!("{node}/v1/headquarters/readiness"));
-            async move { parse_answer(&send_request(request).await?) }
-        });
-        join_all(calls).await
+        let request = |node: &str| self.client.get(format!("{node}/v1/headquarters/readiness"));
+        self.ask_all(request).await
     }
 
     /// Sends an administrator's findings to every node. Each answers with the list that supervisors now see.
@@ -23,11 +19,10 @@ impl Desks {
         key: &SignerKey,
     ) -> Result<Vec<Result<Readiness, NotDone>>, NoteError> {
         let note = sign_note(findings, key)?;
-        let calls = self.nodes.iter().map(|node| {
-            let request = self.client.post(format!("{node}/v1/headquarters/findings"));
-            let request = request.body(note.clone());
-            async move { parse_answer(&send_request(request).await?) }
-        });
-        Ok(join_all(calls).await)
+        let request = |node: &str| {
+            let builder = self.client.post(format!("{node}/v1/headquarters/findings"));
+            builder.body(note.clone())
+        };
+        Ok(self.ask_all(request).await)
     }
 }
