@@ -26,20 +26,15 @@ fn add_site(player: &mut Player<'_, '_>) -> Result<(), Error> {
     let (Some((pool, template)), Ok(id)) = (pool, UnitId::parse("sat-added")) else {
         return Err(Error::TooSmall);
     };
-    amend(
-        player,
-        "a site added",
-        Amendment::Add(Unit {
-            id: id.clone(),
-            kind: Kind::Satellite { pool },
-            name: "A site added on the night".to_owned(),
-        }),
-    )?;
+    let site = Unit {
+        id: id.clone(),
+        kind: Kind::Satellite { pool },
+        name: "A site added on the night".to_owned(),
+    };
+    amend(player, "a site added", Amendment::Add(site))?;
     let name = KeyName::parse(&format!("{}/{id}/a", player.desk.keys.election));
-    let key = SignerKey::from_seed(
-        name.map_err(|_| Error::TooSmall)?,
-        *b"the key of a site added at night",
-    );
+    let name = name.map_err(|_| Error::TooSmall)?;
+    let key = SignerKey::from_seed(name, *b"the key of a site added at night");
     player.enrol(&id, &key)?;
     let sheet = player.sheet(&template)?;
     player.submit("the added site's report", &id, &[&key], sheet)

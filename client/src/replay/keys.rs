@@ -41,10 +41,8 @@ impl Keys {
     pub fn read(folder: &Path, election: &Election, roster: &Roster) -> Result<Keys, Error> {
         let mut people = BTreeMap::new();
         for role in Role::of_rules(election.latest().rules()) {
-            people.insert(
-                role,
-                read_keys(&folder.join("keys").join(role.to_string()))?,
-            );
+            let keys = read_keys(&folder.join("keys").join(role.to_string()))?;
+            people.insert(role, keys);
         }
         let chairs = folder.join("chairs");
         let mut units = BTreeMap::new();

@@ -217,10 +217,7 @@ impl<'d, 'k> Player<'d, 'k> {
 
     pub(super) fn dispute(&mut self, what: &'static str, unit: &UnitId) -> Result<LeafHash, Error> {
         let (of, _) = self.head(unit)?;
-        let claimed = self
-            .sheet(unit)?
-            .number(ColumnId::ATTENDEES, None)
-            .saturating_add(1);
+        let attendees = self.sheet(unit)?.number(ColumnId::ATTENDEES, None);
         let observer = self.desk.keys.one(Role::Observer)?;
         let outcome = self.desk.record(what, &[observer], |header| {
             Leaf::Dispute(Dispute {
@@ -229,7 +226,7 @@ impl<'d, 'k> Player<'d, 'k> {
                 of,
                 cells: vec![ClaimedCell {
                     cell: Cell::total(ColumnId::ATTENDEES),
-                    claimed,
+                    claimed: attendees.saturating_add(1),
                 }],
                 reason: reason("our captain counted one more"),
             })

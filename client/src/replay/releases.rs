@@ -1,6 +1,6 @@
 //! Replays one published release: the units that it adds report, and their sums are compared with it.
 
-use caucus::{AwardRules, ColumnId, GroupId, Roster, Rules, UnitId, unit_sdes};
+use caucus::{AwardRules, ColumnId, GroupId, Roster, Rules, unit_sdes};
 use receipt::Leaf;
 use release::{Sheets, Snapshot, Step, arrivals};
 
@@ -33,22 +33,12 @@ pub fn release(
     for arrival in arrivals(&step.snapshot) {
         let sheet = sheets.units.get(&arrival.unit);
         if let Some(sheet) = sheet.filter(|_| step.added.contains(&arrival.unit)) {
-            send_report(desk, &arrival.unit, sheet.clone())?;
+            let key = &desk.keys.unit(&arrival.unit)?.a;
+            let report = |header| Leaf::from(first_report(header, &arrival.unit, sheet.clone()));
+            desk.record("a report", &[key], report)?;
         }
     }
     compare(desk, rules, roster, &step.snapshot)
-}
-
-/// A unit's first report, signed by its chair.
-fn send_report(
-    desk: &mut Desk<'_>,
-    unit: &UnitId,
-    worksheet: caucus::Worksheet,
-) -> Result<(), Error> {
-    let key = &desk.keys.unit(unit)?.a;
-    let leaf = |header| Leaf::from(first_report(header, unit, worksheet));
-    desk.record("a report", &[key], leaf)?;
-    Ok(())
 }
 
 fn compare(
@@ -71,12 +61,8 @@ fn compare(
     for (id, published) in &snapshot.units {
         let (Some(unit), Some(sheet)) = (roster.unit(id), desk.sheet(id)?) else {
             for group in published.cells.keys() {
-                check(
-                    id.as_str(),
-                    group,
-                    "reported".to_owned(),
-                    caucus::Standing::Silent.in_words().to_owned(),
-                );
+                let ours = caucus::Standing::Silent.in_words().to_owned();
+                check(id.as_str(), group, "reported".to_owned(), ours);
             }
             continue;
         };
@@ -97,10 +83,8 @@ fn compare(
     for row in rows.into_iter().flatten() {
         let Some(group) = &row.group else { continue };
         let sum = |count: fn(&caucus::PublishedFigure) -> u64| {
-            let cells = snapshot
-                .units
-                .values()
-                .filter_map(|unit| unit.cells.get(group));
+            let units = snapshot.units.values();
+            let cells = units.filter_map(|unit| unit.cells.get(group));
             cells.map(count).fold(0, u64::saturating_add)
         };
         let (first, last) = (sum(|cell| cell.first.get()), sum(|cell| cell.last.get()));

@@ -110,11 +110,7 @@ impl Player<'_, '_> {
         self.enrol(&unit, &keys.a)?;
 
         let unit = self.precinct()?;
-        let stolen_key = self.desk.keys.unit(&unit)?.a.verifier();
-        let key = KeyReference {
-            name: stolen_key.name().clone(),
-            id: stolen_key.id(),
-        };
+        let key = KeyReference::from(self.desk.keys.unit(&unit)?.a.verifier());
         let registrars = self.desk.keys.two(Role::Registrar)?;
         self.desk.record("a stolen key", &registrars, |header| {
             Leaf::Revoke(Revoke {
