@@ -188,11 +188,8 @@ fn parse(arguments: &[OsString]) -> Result<Cli, clap::Error> {
 fn print_usage(error: &clap::Error, json: bool) -> ExitCode {
     if error.use_stderr() && json {
         let text = error.render().to_string();
-        let what = text
-            .lines()
-            .next()
-            .unwrap_or_default()
-            .trim_start_matches("error: ");
+        let first_line = text.lines().next().unwrap_or_default();
+        let what = first_line.trim_start_matches("error: ");
         let output = Output {
             json,
             quiet: true,

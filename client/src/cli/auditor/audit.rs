@@ -75,11 +75,9 @@ impl Audit {
         let (places, series) = self
             .read(&rules)
             .or_fail(Exit::Usage, "the release cannot be read")?;
+        let what = "the totals of the release cannot be calculated";
         let audit = AuditResult::of(&rules, &places.roster, &series)
-            .or_fail(
-                Exit::Usage,
-                "the totals of the release cannot be calculated",
-            )?
+            .or_fail(Exit::Usage, what)?
             .ok_or_else(|| Failure::usage("there is no release to audit"))?;
         let report = self.report(&audit, &rules);
         output.result("tally.audit/v1", &report, || {
@@ -113,13 +111,10 @@ impl Audit {
 
     /// The report as JSON.
     fn report(&self, audit: &AuditResult, rules: &Rules) -> Value {
-        let codes = || {
-            FindingCode::ALL
-                .into_iter()
-                .filter(|code| occurs_in_release(*code))
-        };
-        let counts = codes().map(|code| (code.as_str(), audit.count(code)));
-        let satellites = codes().map(|code| (code.as_str(), audit.uncounted_satellites(code)));
+        let codes = FindingCode::ALL.into_iter();
+        let codes = codes.filter(|code| occurs_in_release(*code));
+        let counts = codes.clone().map(|code| (code.as_str(), audit.count(code)));
+        let satellites = codes.map(|code| (code.as_str(), audit.uncounted_satellites(code)));
         let satellites = satellites.filter(|(_, count)| *count > 0);
         let unanswerable = audit.unanswerable.iter();
         let unanswerable = unanswerable.map(|(code, why)| (code.as_str(), *why));
@@ -134,11 +129,7 @@ impl Audit {
         let share = |fraction: Fraction| json!({ "reproduced": fraction.matching, "of": fraction.total, "percent": fraction.percent() });
         let exact =
             |fraction: Fraction| json!({ "exact": fraction.matching, "of": fraction.total });
-        let AuditResult {
-            reproduction,
-            exact_sdes,
-            ..
-        } = audit;
+        let (reproduction, exact_sdes) = (&audit.reproduction, &audit.exact_sdes);
         without_nulls(json!({
             "release": audit.name,
             "units": audit.units.matching,
@@ -174,10 +165,8 @@ const fn occurs_in_release(code: FindingCode) -> bool {
 fn totals(rules: &Rules, audit: &AuditResult) -> Value {
     let rows = &audit.results.statewide;
     let name = |row: &ResultRow| {
-        row.group
-            .as_ref()
-            .map(ToString::to_string)
-            .unwrap_or_default()
+        let group = row.group.as_ref();
+        group.map(ToString::to_string).unwrap_or_default()
     };
     let people = |sum: &Sum| {
         let count = |row: &ResultRow| row.of(rules, sum);
@@ -250,9 +239,7 @@ fn report_text(audit: &AuditResult, rules: &Rules, show_all: bool) -> String {
     match audit.equivalents {
         Equivalents::Published => {
             let seats = national_seats(rules, audit);
-            let seats = seats
-                .iter()
-                .map(|(group, seats)| format!("{group} {seats}"));
+            let seats = seats.iter().map(|(id, seats)| format!("{id} {seats}"));
             let seats: Vec<String> = seats.collect();
             heading.extend([
                 format!(
@@ -329,15 +316,10 @@ fn sentences(audit: &AuditResult, show_all: bool) -> Option<String> {
     let findings = codes
         .filter(|(code, _)| is_shown(*code))
         .flat_map(|(_, findings)| findings);
-    let mut rows = findings
-        .map(|placed| {
-            [
-                placed.subject.as_str().to_owned(),
-                placed.finding.for_headquarters(),
-            ]
-        })
-        .peekable();
-    rows.peek()
-        .is_some()
-        .then(|| table(["where", "what"], rows))
+    let row = |placed: &PlacedFinding| {
+        let subject = placed.subject.as_str().to_owned();
+        [subject, placed.finding.for_headquarters()]
+    };
+    let rows: Vec<_> = findings.map(row).collect();
+    (!rows.is_empty()).then(|| table(["where", "what"], rows))
 }

@@ -248,12 +248,12 @@ pub(in crate::cli) async fn download_all(
     connections: &Connections,
     request: v1::GetExportRequest,
 ) -> Outcome<Vec<ExportFile>> {
-    let mut stream = connections
-        .any_file(|channel| async {
-            v1::exports_client::ExportsClient::new(channel)
-                .get_export(connections.request(request.clone()))
-                .await
-        })
+    let answer = connections.any_file(|channel| async {
+        v1::exports_client::ExportsClient::new(channel)
+            .get_export(connections.request(request.clone()))
+            .await
+    });
+    let mut stream = answer
         .await
         .map_err(|error| contest::no_answer("fetch the export", &error))?;
     let mut downloads: Vec<ExportFile> = Vec::new();

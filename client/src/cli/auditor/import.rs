@@ -87,10 +87,8 @@ impl ImportReleases {
         let places = Places::read(&self.folder, &rules).or_fail(Exit::Usage, unreadable)?;
         let series =
             Series::read(&self.folder, &places, &rules).or_fail(Exit::Usage, unreadable)?;
-        let skipped_rows = series
-            .steps
-            .iter()
-            .filter_map(|step| step.snapshot.skipped.as_ref());
+        let steps = series.steps.iter();
+        let skipped_rows = steps.filter_map(|step| step.snapshot.skipped.as_ref());
         for skipped in places.skipped.iter().chain(skipped_rows) {
             warn(&skipped.to_string());
         }
@@ -126,11 +124,8 @@ impl ImportReleases {
     /// The election's keys and bundle: from its folder, or made here.
     fn keys(&self, places: &Places, rules: &Rules) -> Outcome<(Keys, Bundle)> {
         let Some(folder) = &self.election else {
-            let election = ceremony::make(
-                plan(places, rules)?,
-                &mut SeededRandom::new(self.seed),
-                UnixSeconds::new(CAUCUS_START),
-            );
+            let (mut random, now) = (SeededRandom::new(self.seed), UnixSeconds::new(CAUCUS_START));
+            let election = ceremony::make(plan(places, rules)?, &mut random, now);
             let election = election.or_fail(Exit::Usage, "cannot create this election")?;
             let bundle = election.bundle.clone();
             return Ok((Keys::from(election), bundle));
@@ -316,16 +311,14 @@ fn report(
 ) -> Value {
     let release = |it: &ReplayedRelease| {
         let differences = (!it.is_equal).then_some(&it.differences);
-        it.json(
-            rules,
-            without_nulls(json!({
-                "release": it.release,
-                "added": it.added,
-                "changed": it.changed,
-                "equal_to_published": it.is_equal,
-                "differences": differences,
-            })),
-        )
+        let fields = json!({
+            "release": it.release,
+            "added": it.added,
+            "changed": it.changed,
+            "equal_to_published": it.is_equal,
+            "differences": differences,
+        });
+        it.json(rules, without_nulls(fields))
     };
     let act = |it: &Noted| {
         let (unit, outcome) = (it.unit.as_ref().map(ToString::to_string), it.outcome.name());
@@ -366,28 +359,17 @@ fn report_text(
     });
     let reasons = generated.standings.held_for.iter();
     let reasons = reasons.map(|(code, units)| format!("  {code:<30} {units}"));
+    let acts = acts.collect::<Vec<_>>().join("\n");
+    let reasons = reasons.collect::<Vec<_>>().join("\n");
+    let totals = &generated.totals;
     let mut sections = vec![
         table(header, rows),
-        format!(
-            "the generated release\n{}",
-            acts.collect::<Vec<_>>().join("\n")
-        ),
-        format!(
-            "under review at the end because of\n{}",
-            reasons.collect::<Vec<_>>().join("\n")
-        ),
-        contest_totals(
-            rules,
-            &generated.totals,
-            Equivalents::Published,
-            ToString::to_string,
-        ),
+        format!("the generated release\n{acts}"),
+        format!("under review at the end because of\n{reasons}"),
+        contest_totals(rules, totals, Equivalents::Published, ToString::to_string),
     ];
-    let differences: Vec<&str> = releases
-        .iter()
-        .flat_map(|release| &release.differences)
-        .map(String::as_str)
-        .collect();
+    let differences = releases.iter().flat_map(|release| &release.differences);
+    let differences: Vec<&str> = differences.map(String::as_str).collect();
     if !differences.is_empty() {
         sections.push(format!("different\n  {}", differences.join("\n  ")));
     }

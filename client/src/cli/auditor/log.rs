@@ -45,11 +45,9 @@ pub(crate) fn root_of(leaves: &[Vec<u8>]) -> Hash {
 
 /// Reads the leaves of an archived log in order, without verifying them.
 pub(crate) fn read_leaves(folder: &Path) -> Outcome<Vec<Vec<u8>>> {
+    let what = format!("cannot read the log in `{}`", folder.display());
     Folder::at(folder)
         .leaves()
-        .or_fail(
-            Exit::Usage,
-            format!("cannot read the log in `{}`", folder.display()),
-        )
+        .or_fail(Exit::Usage, what)
         .advise("give a folder that `tally log archive` wrote")
 }

@@ -1,6 +1,5 @@
 //! `tally outlook`: shows whether open questions can still change an outcome.
 
-use caucus::Standing;
 use clap::Args;
 use client_core::connection::Connections;
 use proto::v1;
@@ -9,7 +8,7 @@ use super::contest::{self, ContestFlag};
 use super::results;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::output::counted;
-use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Wording, table};
+use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Wording, describe, table};
 
 /// Show whether open questions can still change the outcome of each contest.
 #[derive(Debug, Args)]
@@ -65,11 +64,9 @@ impl Outlook {
             if outlook.outcomes.len() > 1 {
                 return contests_text(&outlook.outcomes);
             }
-            self.contest.with_hint(
-                outlook_text(&outlook, &wording),
-                &outlook.contest,
-                &outlook.other_contests,
-            )
+            let text = outlook_text(&outlook, &wording);
+            self.contest
+                .with_hint(text, &outlook.contest, &outlook.other_contests)
         })
     }
 
@@ -152,20 +149,13 @@ fn contest_text(
         ));
     }
     // Always the nearest group, and every other one that can still take the lead. Seats have their margin in the headline.
-    let rivals_behind = || {
-        contest
-            .rivals
-            .iter()
-            .filter(|rival| !tied.contains(&rival.group) && contest.outcome_decided.is_none())
-    };
-    let nearest = rivals_behind().take(1);
-    let undecided = rivals_behind().skip(1).filter(|rival| !rival.decided);
+    let rivals = contest.rivals.iter();
+    let mut rivals =
+        rivals.filter(|it| !tied.contains(&it.group) && contest.outcome_decided.is_none());
+    let nearest = rivals.next();
+    let shown_rivals = nearest.into_iter().chain(rivals.filter(|it| !it.decided));
     let is_limited = contest.units_unbounded == 0;
-    lines.extend(
-        nearest
-            .chain(undecided)
-            .map(|it| rival_text(it, is_limited, wording)),
-    );
+    lines.extend(shown_rivals.map(|it| rival_text(it, is_limited, wording)));
     if !is_decided && !contest.units.is_empty() {
         lines.push(units_table(&contest.units));
         let row_count = u64::try_from(contest.units.len()).unwrap_or(u64::MAX);
@@ -200,11 +190,8 @@ fn first_line(
             let counts = contest.questions.iter();
             let counts =
                 counts.map(|(question, count)| format!("{count} {}", question_text(question)));
-            let counts: Vec<String> = counts.collect();
-            format!(
-                "This can still change. Open precincts: {}.",
-                counts.join(", ")
-            )
+            let counts = counts.collect::<Vec<_>>().join(", ");
+            format!("This can still change. Open precincts: {counts}.")
         }
     };
     match outcome {
@@ -219,7 +206,7 @@ fn question_text(question: &str) -> &str {
         "unreleased" => "not published",
         "contradicted" => "with other signed figures",
         "coin" => "without a recorded game of chance",
-        other => Standing::parse(other).map_or(other, |it| it.in_words()),
+        other => describe::state_text(other),
     }
 }
 
@@ -231,18 +218,13 @@ fn units_table(units: &[v1::OpenUnit]) -> String {
         } else {
             format!("{question}, with all of pool {}", unit.pool)
         };
-        [
-            format!("  {}", unit.unit),
-            unit.name.clone(),
-            question,
-            // Nodes list a unit with the effect 0 only if it has no bound.
-            if unit.effect == "0" {
-                "no limit"
-            } else {
-                &unit.effect
-            }
-            .to_owned(),
-        ]
+        // Nodes list a unit with the effect 0 only if it has no bound.
+        let effect = match unit.effect.as_str() {
+            "0" => "no limit",
+            effect => effect,
+        };
+        let id = format!("  {}", unit.unit);
+        [id, unit.name.clone(), question, effect.to_owned()]
     };
     let header = ["  precinct", "name", "state", "can change at most"];
     table(header, units.iter().map(row))

@@ -1,6 +1,8 @@
 //! `tally results`: shows the cluster's current results, three data sets side by side.
 
-use caucus::{GroupId, ResultRow, Rules, Standing};
+use std::cmp::Reverse;
+
+use caucus::{GroupId, ResultRow, Rules};
 use clap::Args;
 use client_core::connection::Connections;
 use export::{Official, percent_rounded_down};
@@ -16,7 +18,7 @@ use crate::cli::shared::args::{MAX_ANSWER_BYTES, Network};
 use crate::cli::shared::contests::headline;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::time::WrittenTime;
-use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Wording, table, without_nulls};
+use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Wording, describe, table, without_nulls};
 
 /// Show the results: every candidate's votes or delegates.
 #[derive(Debug, Args)]
@@ -193,10 +195,9 @@ impl Snapshot {
         sections.extend(withdrawn.map(|row| format!("{} has withdrawn", row.name)));
         sections.extend(self.wire.units_impossible.and_then(impossible_text));
         // The headline of a count has its delegates.
-        sections.extend(
-            self.national_text(wording)
-                .filter(|_| wire.national_open.is_none()),
-        );
+        if wire.national_open.is_none() {
+            sections.extend(self.national_text(wording));
+        }
         if areas {
             let all_areas = self.wire.districts.iter().chain(&self.wire.counties);
             let all_areas = all_areas.chain(&self.wire.pools).filter(|it| !it.test_line);
@@ -210,11 +211,8 @@ impl Snapshot {
 
     /// How complete, how reliable and how old the results are.
     pub(crate) fn heading(&self, wording: &Wording) -> String {
-        let rehearsal = if self.wire.rehearsal {
-            "REHEARSAL "
-        } else {
-            ""
-        };
+        let wire = &self.wire;
+        let rehearsal = if wire.rehearsal { "REHEARSAL " } else { "" };
         let confirmation = if self.wire.linearizable {
             "confirmed by a majority".to_owned()
         } else {
@@ -276,26 +274,15 @@ impl Snapshot {
                 Some(_) | None => format!("certification of {time}"),
             }
         });
-        let text = official
-            .map(|it| it.to_string())
-            .into_iter()
-            .chain(certification);
-        text.map(|text| text + "; ").collect()
+        let texts = [official.map(|it| it.to_string()), certification];
+        texts.into_iter().flatten().map(|it| it + "; ").collect()
     }
 
     /// The groups with national delegates, the most first.
     fn national_text(&self, wording: &Wording) -> Option<String> {
-        let mut winners: Vec<&v1::NationalResult> = self
-            .wire
-            .national
-            .iter()
-            .filter(|row| row.delegates > 0)
-            .collect();
-        winners.sort_by(|a, b| {
-            b.delegates
-                .cmp(&a.delegates)
-                .then_with(|| a.group.cmp(&b.group))
-        });
+        let winners = self.wire.national.iter().filter(|row| row.delegates > 0);
+        let mut winners: Vec<&v1::NationalResult> = winners.collect();
+        winners.sort_by_key(|&row| (Reverse(row.delegates), &row.group));
         let list: Vec<String> = winners
             .iter()
             .map(|row| format!("{} {}", wording.row(&row.group), row.delegates))
@@ -316,8 +303,7 @@ impl Snapshot {
             [
                 unit.unit.clone(),
                 unit.name.clone(),
-                (Standing::parse(&unit.standing).map_or(&*unit.standing, |it| it.in_words()))
-                    .to_owned(),
+                describe::state_text(&unit.standing).to_owned(),
                 unit.leaf_index.to_string(),
                 unit.seq.to_string(),
                 people_count(unit).to_string(),

@@ -89,10 +89,8 @@ impl Statement {
             fields.insert("contests".to_owned(), json!(contests));
         }
         output.result("tally.statement/v1", &value, || {
-            let (status_text, canvass) = (
-                status_text(official, &document),
-                summary_text(&document.canvass),
-            );
+            let status_text = status_text(official, &document);
+            let canvass = summary_text(&document.canvass);
             format!("{status_text}\n{canvass}\nwrote `{file}`, SHA-256 {hash}")
         })?;
         if let Some(latest) = extent.canvass.as_ref().filter(|latest| {

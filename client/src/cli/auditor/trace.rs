@@ -100,13 +100,7 @@ impl Trace {
             save(folder, &wire, &lookup)?;
             output.say(&format!("saved in {}", folder.display()));
         }
-        let exit = match &receipt_state {
-            ReceiptState::Invalid { .. } => Exit::Invalid,
-            ReceiptState::NothingStands
-            | ReceiptState::Pending
-            | ReceiptState::NotVerified
-            | ReceiptState::Verified { .. } => Exit::Done,
-        };
+        let is_invalid = matches!(receipt_state, ReceiptState::Invalid { .. });
         let trace = TracedUnit {
             // Units without a report also have a row.
             unit: wire.result.take().unwrap_or_default(),
@@ -119,7 +113,7 @@ impl Trace {
         output.result("tally.trace/v1", &trace, || {
             trace.to_text(election, wording)
         })?;
-        Ok(exit)
+        Ok(Exit::Invalid.unless(!is_invalid))
     }
 
     async fn fetch(
@@ -191,13 +185,10 @@ fn check_receipt(
     let verification = unverified.verify(election);
     match verification.receipt() {
         Some(receipt) if receipt.leaf_hash().as_bytes().as_slice() == head.leaf_hash.as_ref() => {
+            let signers = receipt.signers().iter();
             ReceiptState::Verified {
                 code: receipt.code().to_string(),
-                cosigned_by: receipt
-                    .signers()
-                    .iter()
-                    .map(|signer| signer.id.as_str().to_owned())
-                    .collect(),
+                cosigned_by: signers.map(|it| it.id.as_str().to_owned()).collect(),
             }
         }
         Some(_) => ReceiptState::Invalid {
@@ -211,10 +202,8 @@ fn check_receipt(
 
 /// Writes every note and the receipt to new files.
 fn save(folder: &Path, wire: &v1::UnitTrace, lookup: &FoundReceipt) -> Outcome<()> {
-    std::fs::create_dir_all(folder).or_fail(
-        Exit::Failed,
-        format!("cannot create the folder `{}`", folder.display()),
-    )?;
+    let what = format!("cannot create the folder `{}`", folder.display());
+    std::fs::create_dir_all(folder).or_fail(Exit::Failed, what)?;
     for entry in &wire.trail {
         let name = format!("{:07}-{}.note", entry.leaf_index, entry.r#type);
         files::write_new(&folder.join(name), &entry.note)?;

@@ -45,11 +45,7 @@ const MAX_TRIES: u32 = 40;
 impl Watch {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.reader.connect(output, &self.network)?;
-        let mut state = ShownChanges {
-            changes: 0,
-            tree_size: 0,
-            wording: None,
-        };
+        let mut state = ShownChanges::default();
         let mut tries = 0;
         loop {
             match self.follow(output, &connections, &mut state).await {
@@ -118,6 +114,7 @@ impl Watch {
 }
 
 /// The changes that were shown so far.
+#[derive(Default)]
 struct ShownChanges {
     changes: u64,
     tree_size: u64,

@@ -18,7 +18,7 @@ use super::SCHEMA;
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::output::counted;
 use crate::cli::shared::send::SendResult;
-use crate::cli::shared::{Exit, OrFail, Outcome, Output, SigningSession, describe};
+use crate::cli::shared::{Exit, OrFail, Outcome, SigningSession, describe};
 
 /// How many calls are under way at the same time. A node takes eight acts of one source at once.
 const MAX_IN_FLIGHT: usize = 6;
@@ -53,21 +53,14 @@ pub(super) async fn raise(
     reason: &StatedReason,
 ) -> Outcome {
     let plan = Plan::make(session, connections, &listing.differences(), reason).await?;
-    let signers = plan
-        .disputes
-        .first()
-        .map(|leaf| session.check_signers(leaf, &[]))
-        .transpose()?;
-    let descriptions = plan
-        .disputes
-        .iter()
-        .map(|leaf| session.leaf_lines(leaf).join("\n"));
-    let preview = [listing.text()]
-        .into_iter()
-        .chain(descriptions)
-        .collect::<Vec<_>>()
-        .join("\n\n")
-        + "\n";
+    let first_dispute = plan.disputes.first();
+    let signers = first_dispute.map(|leaf| session.check_signers(leaf, &[]));
+    let signers = signers.transpose()?;
+    let mut sections = vec![listing.text()];
+    for leaf in &plan.disputes {
+        sections.push(session.leaf_lines(leaf).join("\n"));
+    }
+    let preview = sections.join("\n\n") + "\n";
     let count_text = counted(plan.disputes.len(), "dispute");
     let (mut lines, results) = match signers.map(|signers| signers.describe()) {
         None => (
@@ -81,8 +74,8 @@ pub(super) async fn raise(
             (vec![preview, dry_run_text], Vec::new())
         }
         Some(signer) => {
-            session.prompt_output().say(&preview);
-            session.prompt_output().say("A dispute is public and cannot be withdrawn. It changes no figure; a reviewer answers it.");
+            session.explain(&preview);
+            session.explain("A dispute is public and cannot be withdrawn. It changes no figure; a reviewer answers it.");
             session.confirm(&format!("Sign and send {count_text} as {signer}?"))?;
             let results = send_all(session, &plan.disputes).await?;
             (outcome_lines(session, &plan.disputes, &results), results)
@@ -115,10 +108,8 @@ impl Plan {
         differences: &[(&Unit, Vec<Difference>)],
         reason: &StatedReason,
     ) -> Outcome<Self> {
-        let entries = session
-            .outbox
-            .list()
-            .or_fail(Exit::Failed, "cannot read the outbox")?;
+        let entries = session.outbox.list();
+        let entries = entries.or_fail(Exit::Failed, "cannot read the outbox")?;
         let unsent = entries.iter().filter(|entry| entry.state.is_open());
         let unsent: Vec<Dispute> = unsent
             .filter_map(|entry| own_dispute(session, &entry.note))
@@ -183,10 +174,8 @@ impl Plan {
 }
 
 fn is_unchanged(report: &CurrentReport, cells: &[Difference]) -> bool {
-    report.released
-        && cells
-            .iter()
-            .all(|it| report.worksheet.get(&it.cell) == Some(&it.head))
+    let is_current = |it: &Difference| report.worksheet.get(&it.cell) == Some(&it.head);
+    report.released && cells.iter().all(is_current)
 }
 
 /// The key's disputes of a unit that are open, or about its current report.
@@ -209,28 +198,21 @@ fn own_dispute(session: &SigningSession, note: &[u8]) -> Option<Dispute> {
     let Leaf::Dispute(dispute) = Leaf::parse(&note).ok()? else {
         return None;
     };
-    note.signatures()
-        .iter()
-        .any(|line| line.name == *name)
-        .then_some(dispute)
+    let is_own = note.signatures().iter().any(|line| line.name == *name);
+    is_own.then_some(dispute)
 }
 
 /// Signs and sends the disputes in their order. It stops when a whole batch fails, because then the key or the cluster
 /// is at fault.
 async fn send_all(session: &SigningSession, disputes: &[Leaf]) -> Outcome<Vec<SendResult>> {
-    let quiet = Output {
-        quiet: true,
-        ..session.output
-    };
-    session
-        .output
-        .say(&format!("sending {}", counted(disputes.len(), "dispute")));
+    let quiet = session.output.with_quiet(true);
+    let count_text = counted(disputes.len(), "dispute");
+    session.output.say(&format!("sending {count_text}"));
     let mut results = Vec::new();
     for leaves in disputes.chunks(MAX_IN_FLIGHT) {
         let sends = leaves.iter().map(|leaf| async {
-            session
-                .send_with_output(quiet, &session.sign(leaf, Vec::new())?)
-                .await
+            let note = session.sign(leaf, Vec::new())?;
+            session.send_with_output(quiet, &note).await
         });
         let batch = try_join_all(sends).await?;
         let has_failed = batch.iter().all(|it| it.exit != Exit::Done);
@@ -247,16 +229,11 @@ fn outcome_lines(
     disputes: &[Leaf],
     results: &[SendResult],
 ) -> Vec<String> {
-    let units = disputes.iter().filter_map(Leaf::unit).zip(results);
-    let mut lines: Vec<String> = units
-        .map(|(unit, result)| {
-            format!(
-                "{}: {}",
-                describe::unit(&session.election, unit),
-                result.words
-            )
-        })
-        .collect();
+    let mut lines = Vec::new();
+    for (unit, result) in disputes.iter().filter_map(Leaf::unit).zip(results) {
+        let unit = describe::unit(&session.election, unit);
+        lines.push(format!("{unit}: {}", result.words));
+    }
     let recorded = results.iter().filter(|it| it.exit == Exit::Done).count();
     lines.push(format!(
         "Recorded: {recorded} of {}. Answers appear on the results page, at /disputes.",

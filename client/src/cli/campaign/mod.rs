@@ -175,15 +175,10 @@ impl Compare {
                     .advise("leave out --contest"),
             );
         }
-        let contest_rules = rules.part_named(name);
-        let ids: Vec<String> = rules
-            .parts()
-            .filter_map(contest_id)
-            .map(|id| id.to_string())
-            .collect();
-        contest_rules
-            .map(Some)
-            .ok_or_else(|| Failure::unknown("contest", name, ids.iter()))
+        let ids = rules.parts().filter_map(contest_id);
+        let ids: Vec<String> = ids.map(|id| id.to_string()).collect();
+        let contest_rules = rules.part_named(name).map(Some);
+        contest_rules.ok_or_else(|| Failure::unknown("contest", name, ids.iter()))
     }
 
     /// The campaign's and the published figures of each contest that the file has, or of the election if it has none.
@@ -211,19 +206,14 @@ impl Compare {
     }
 
     fn write_template(&self, session: &SigningSession, contest: Option<&Rules>) -> Outcome {
-        if !self
-            .file
-            .extension()
-            .is_some_and(|it| it.eq_ignore_ascii_case("csv"))
-        {
+        let extension = self.file.extension();
+        if !extension.is_some_and(|it| it.eq_ignore_ascii_case("csv")) {
             return Err(Failure::usage("the template is a CSV file").advise(
                 "give a name that ends in .csv; a spreadsheet can then save it as a workbook",
             ));
         }
-        files::expect_absent(
-            &self.file,
-            "give a new name, or leave out --template to compare this file",
-        )?;
+        let advice = "give a new name, or leave out --template to compare this file";
+        files::expect_absent(&self.file, advice)?;
         let (rules, roster) = (session.rules(), session.election.latest().roster());
         let bytes = match contest {
             Some(contest_rules) => template_of(rules, roster, contest_rules),
@@ -252,11 +242,7 @@ impl Compare {
                 layout.place_columns().join("`, `")
             )));
         }
-        if let Some(unit) = self
-            .units
-            .iter()
-            .find(|unit| !counts.units.contains_key(unit))
-        {
+        if let Some(unit) = self.units.iter().find(|id| !counts.units.contains_key(id)) {
             return Err(
                 Failure::usage(format!("the file has no figures of `{unit}`")).advise(
                     "run the command without --unit; it shows each precinct's id in brackets",
@@ -284,10 +270,8 @@ fn contest_id(contest_rules: &Rules) -> Option<ContestId> {
 async fn fetch(connections: &Connections, election: &Election) -> Outcome<(PublishedSheets, u64)> {
     let request = v1::GetResultsRequest {
         units: true,
-        local: false,
-        unreleased: false,
-        contest: String::new(),
         all_contests: true,
+        ..v1::GetResultsRequest::default()
     };
     // All units take a node as long as a file does.
     let results = connections.any_file(|channel| async {
@@ -301,15 +285,11 @@ async fn fetch(connections: &Connections, election: &Election) -> Outcome<(Publi
         .await
         .map_err(|error| trust::no_answer("fetch the results", &error))?;
     if results.embargoed {
-        return Err(Failure::new(
-            Exit::Refused,
-            "there is nothing to compare yet: the figures are under embargo",
-        )
-        .why(format!(
-            "their release is planned for {}",
-            results.first_results
-        ))
-        .advise("run this again after the release; disputes can be raised then"));
+        let what = "there is nothing to compare yet: the figures are under embargo";
+        let why = format!("their release is planned for {}", results.first_results);
+        return Err(Failure::new(Exit::Refused, what)
+            .why(why)
+            .advise("run this again after the release; disputes can be raised then"));
     }
     let unusable_results = |why: String| {
         Failure::new(Exit::Failed, "the node's results cannot be compared")
@@ -317,24 +297,17 @@ async fn fetch(connections: &Connections, election: &Election) -> Outcome<(Publi
             .advise("check --nodes, and run the command again")
     };
     if results.election != election.id().as_str() {
-        return Err(unusable_results(format!(
-            "they are of the election `{}`",
-            results.election
-        )));
+        let why = format!("they are of the election `{}`", results.election);
+        return Err(unusable_results(why));
     }
     let (rules, roster) = (election.latest().rules(), election.latest().roster());
     let mut added_units = Vec::new();
-    let ids = results
-        .units
-        .iter()
-        .filter_map(|row| UnitId::parse(&row.unit).ok());
+    let ids = results.units.iter().flat_map(|it| UnitId::parse(&it.unit));
     for id in ids.filter(|id| roster.unit(id).is_none()) {
         added_units.extend(current_report::fetch_unit(connections, &id).await);
     }
     let published = PublishedSheets::of(rules, roster, added_units, &results.units)
         .map_err(unusable_results)?;
-    Ok((
-        published.with_withdrawn(&results.withdrawn),
-        results.tree_size,
-    ))
+    let published = published.with_withdrawn(&results.withdrawn);
+    Ok((published, results.tree_size))
 }

@@ -22,11 +22,9 @@ impl Draft {
     /// Opens the draft of this unit in this outbox's folder.
     pub(crate) fn open(outbox: &Path, unit: &UnitId) -> Outcome<Draft> {
         let folder = outbox.join("drafts");
+        let what = format!("cannot open the folder of drafts `{}`", folder.display());
         let folder = Directory::open(&folder)
-            .or_fail(
-                Exit::Failed,
-                format!("cannot open the folder of drafts `{}`", folder.display()),
-            )
+            .or_fail(Exit::Failed, what)
             .advise("give another outbox with --outbox DIR, or the sheet as a file")?;
         Ok(Draft {
             folder,
@@ -56,10 +54,8 @@ impl Draft {
         let text = Sheet::of_raw(answers)
             .to_toml()
             .or_fail(Exit::Failed, "cannot write the draft")?;
-        write_durably(&self.folder, &self.name, text.as_bytes()).or_fail(
-            Exit::Failed,
-            format!("cannot write the draft `{}`", self.path().display()),
-        )
+        let what = format!("cannot write the draft `{}`", self.path().display());
+        write_durably(&self.folder, &self.name, text.as_bytes()).or_fail(Exit::Failed, what)
     }
 
     /// Deletes the draft. Call it when the report is in the outbox.

@@ -118,15 +118,11 @@ fn find_entries(outbox: &Outbox<Directory>, prefix: &str) -> Outcome<Vec<Entry>>
 impl ListOutbox {
     fn run(self, output: Output) -> Outcome {
         let outbox = self.outbox.open()?;
-        let entries: Vec<EntryRow> = find_entries(&outbox, &self.start)?
-            .iter()
-            .map(EntryRow::from_entry)
-            .collect();
+        let entries = find_entries(&outbox, &self.start)?;
+        let entries: Vec<EntryRow> = entries.iter().map(EntryRow::from_entry).collect();
         if entries.is_empty() {
-            output.say(&format!(
-                "the outbox {} is empty",
-                outbox.disk().path().display()
-            ));
+            let folder = outbox.disk().path().display();
+            output.say(&format!("the outbox {folder} is empty"));
         }
         let facts = Facts::default().with("entries", &entries);
         output.result("tally.outbox/v1", &facts, || {
@@ -138,9 +134,8 @@ impl ListOutbox {
 
 impl EntryRow {
     fn from_entry(entry: &Entry) -> EntryRow {
-        let leaf = SignedNote::parse(&entry.note)
-            .ok()
-            .and_then(|note| Leaf::parse(&note).ok());
+        let note = SignedNote::parse(&entry.note).ok();
+        let leaf = note.and_then(|note| Leaf::parse(&note).ok());
         let (leaf_index, refusal) = match &entry.state {
             State::Waiting => (None, None),
             State::Recorded(recorded) => (Some(recorded.leaf_index), None),
@@ -228,14 +223,12 @@ impl Send {
         let wording = Wording::from_rules(client.election().latest().rules());
         let wording = wording.with_zone_of(&self.remote.network).await;
         // The nodes' own refusal is saved with the note. It does not name its cause.
-        if answer
-            .as_ref()
-            .is_some_and(|it| it.recorded || !it.refusal.is_empty())
+        if let Some(answer) = &answer
+            && (answer.recorded || !answer.refusal.is_empty())
         {
-            answer
-                .iter()
-                .filter_map(warnings::blocking)
-                .for_each(|it| warnings::print(it, &wording));
+            if let Some(warning) = warnings::blocking(answer) {
+                warnings::print(warning, &wording);
+            }
             return Ok(None);
         }
         let mut lines = describe::leaf_lines(leaf, client.election(), &wording);
@@ -243,10 +236,7 @@ impl Send {
             Some(answer) => EffectView { leaf, answer }.changes(&wording),
             None => vec!["No node shows the effect of this act.".to_owned()],
         });
-        let prompt_output = Output {
-            quiet: output.quiet && self.yes,
-            ..output
-        };
+        let prompt_output = output.with_quiet(output.quiet && self.yes);
         prompt_output.say(&lines.join("\n"));
         let answer = answer.unwrap_or_default();
         for warning in &answer.warnings {

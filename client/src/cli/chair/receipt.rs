@@ -19,8 +19,7 @@ use serde_json::json;
 
 use crate::cli::on_network;
 use crate::cli::shared::args::Trust;
-use crate::cli::shared::trust::{self, PinSource};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, describe, files};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, describe, files, trust};
 
 /// Verify, show, convert, fetch and print receipts.
 #[derive(Debug, Subcommand)]
@@ -142,26 +141,17 @@ impl VerifyReceipts {
                     Handed::Whole(receipt) => receipt.verify(election),
                     Handed::Compact(compact) => compact.verify(election, note.as_deref())?,
                 };
-                Ok(ReceiptVerdict::new(
-                    file,
-                    parsed.code(),
-                    &verification,
-                    election,
-                ))
+                let code = parsed.code();
+                Ok(ReceiptVerdict::new(file, code, &verification, election))
             });
             Ok(result.unwrap_or_else(|error| ReceiptVerdict::unreadable(file, &bytes, &error)))
         };
-        let receipts = self
-            .files
-            .iter()
-            .map(verify_file)
-            .collect::<Outcome<Vec<_>>>()?;
-        let pinned = opened.pinned == PinSource::Given;
+        let receipts = self.files.iter().map(verify_file);
+        let receipts = receipts.collect::<Outcome<Vec<_>>>()?;
         let exit = worst_exit(&receipts);
-        let rehearsal = election.kind() == receipt::ElectionKind::Rehearsal;
         let verdicts = ReceiptVerdicts {
-            pinned,
-            rehearsal,
+            pinned: self.trust.fingerprint.is_some(),
+            rehearsal: election.kind() == receipt::ElectionKind::Rehearsal,
             receipts,
         };
         output.result("tally.receipts-verified/v1", &verdicts, || {
@@ -325,12 +315,8 @@ fn figures_text(leaf: &Leaf, election: &receipt::Election) -> String {
 fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &merkle::Hash, quiet: bool) -> String {
     if quiet {
         let line = |item: &ReceiptVerdict| format!("{}: {}", item.file, item.sentence);
-        return verdicts
-            .receipts
-            .iter()
-            .map(line)
-            .collect::<Vec<_>>()
-            .join("\n");
+        let lines: Vec<String> = verdicts.receipts.iter().map(line).collect();
+        return lines.join("\n");
     }
     let fingerprint = receipt::Fingerprint::of(*genesis);
     let pin_line = if verdicts.pinned {
@@ -352,10 +338,8 @@ fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &merkle::Hash, quiet: bool
 
 impl ReceiptVerdict {
     fn to_text(&self) -> String {
-        let checks = self
-            .checks
-            .iter()
-            .map(|check| format!("  {} {}", check.mark, check.sentence));
+        let checks = self.checks.iter();
+        let checks = checks.map(|check| format!("  {} {}", check.mark, check.sentence));
         let ignored = self.ignored.iter().map(|line| format!("  \u{2013} {line}"));
         let figures = self.figure_lines.lines().map(|line| format!("    {line}"));
         let mut lines = vec![self.file.clone()];

@@ -18,7 +18,7 @@ use super::draft::Draft;
 use super::voucher::Voucher;
 use super::{sheet_file, too_early};
 use crate::cli::shared::prompts::{self, Terminal};
-use crate::cli::shared::send::{self, SendResult};
+use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
     Exit, Failure, Outcome, Output, Signers, SigningSession, current_report, describe, evidence,
     remarks, signers, warn,
@@ -65,15 +65,10 @@ impl ReportSession {
         sheet: Option<&Path>,
         unit: Option<UnitId>,
     ) -> Outcome<ReportSession> {
-        let SigningFlags {
-            photos,
-            channel,
-            voucher,
-            signers,
-        } = signing;
-        let voucher = voucher.read(output, channel, sheet)?;
+        let (photos, channel) = (signing.photos, signing.channel);
+        let voucher = signing.voucher.read(output, channel, sheet)?;
         check_channel(channel, voucher.as_ref(), &photos)?;
-        let session = signers.open(output).await?;
+        let session = signing.signers.open(output).await?;
         let raw_sheet = sheet.map(sheet_file::read);
         let (unit, raw_sheet) = match (channel, raw_sheet.transpose()?) {
             (None, raw_sheet) => (chair_unit(&session).await?, raw_sheet),
@@ -154,8 +149,7 @@ impl ReportSession {
             return Ok(None);
         }
         let mut other_report = None;
-        let entries = self.session.outbox.list();
-        for entry in entries.map_err(|error| send::outbox_failure(&error))? {
+        for entry in self.session.outbox.list()? {
             let Some((note, submission)) = self.own_report(&entry.note) else {
                 continue;
             };
@@ -182,23 +176,20 @@ impl ReportSession {
                 other_report = Some((entry.name, is_receipted));
             }
         }
-        match other_report {
-            Some((name, is_receipted)) => Err(Failure::new(
-                Exit::Conflict,
-                format!(
-                    "the outbox already has a report of {} with other figures",
-                    self.unit.id
-                ),
-            )
+        let Some((name, is_receipted)) = other_report else {
+            return Ok(None);
+        };
+        let unit = &self.unit.id;
+        let what = format!("the outbox already has a report of {unit} with other figures");
+        let advice = if is_receipted && !self.session.output.json {
+            "that report has its receipt; if the new figures are right, send them with `tally correct`"
+        } else {
+            "`tally outbox send` sends the saved report; if the new figures are right, send \
+             them afterwards with `tally correct`"
+        };
+        Err(Failure::new(Exit::Conflict, what)
             .why(format!("see `{name}` in `tally outbox list`"))
-            .advise(if is_receipted && !self.session.output.json {
-                "that report has its receipt; if the new figures are right, send them with `tally correct`"
-            } else {
-                "`tally outbox send` sends the saved report; if the new figures are right, send \
-                 them afterwards with `tally correct`"
-            })),
-            None => Ok(None),
-        }
+            .advise(advice))
     }
 
     /// Whether the nodes confirm that the unit has no current report.
@@ -269,9 +260,7 @@ impl ReportSession {
         let (output, options) = (self.session.prompt_output(), &self.session.options);
         let rules = self.session.rules();
         let findings = caucus::findings(&self.unit, rules, worksheet);
-        let has_error = findings
-            .iter()
-            .any(|finding| finding.severity() == Severity::Error);
+        let has_error = findings.iter().any(|it| it.severity() == Severity::Error);
         let skips_question = options.yes || options.dry_run;
         if has_error && !skips_question && !output.can_ask() {
             let failure = Failure::usage("the sheet contradicts the rules; nothing was sent");
@@ -339,45 +328,37 @@ fn check_channel(
     voucher: Option<&VoucherCode>,
     photos: &[PathBuf],
 ) -> Outcome<()> {
-    let problem = match channel {
-        Some(Channel::Phone) if voucher.is_none() => Some((
+    let (what, advice) = match channel {
+        Some(Channel::Phone) if voucher.is_none() => (
             "a report by phone needs the chair's voucher",
             "ask the chair for the code on the sealed card; type it at the prompt, or give \
              --voucher-file FILE",
-        )),
-        Some(Channel::Paper | Channel::Photo) if photos.is_empty() => Some((
+        ),
+        Some(Channel::Paper | Channel::Photo) if photos.is_empty() => (
             "a report from a photo or the paper needs the file that shows it",
             "give the photograph or scan with --evidence FILE",
-        )),
-        None | Some(Channel::Paper | Channel::Phone | Channel::Photo) => None,
-        Some(Channel::Room) => Some(("a report cannot have the channel `room`", SECRETARY_ADVICE)),
+        ),
+        None | Some(Channel::Paper | Channel::Phone | Channel::Photo) => return Ok(()),
+        Some(Channel::Room) => ("a report cannot have the channel `room`", SECRETARY_ADVICE),
     };
-    match problem {
-        Some((what, advice)) => Err(Failure::usage(what).advise(advice)),
-        None => Ok(()),
-    }
+    Err(Failure::usage(what).advise(advice))
 }
 
 /// The unit of the only key, which must be a chair's.
 async fn chair_unit(session: &SigningSession) -> Outcome<Unit> {
-    match session.keys.as_slice() {
-        [key] => {
-            let slot = signers::slot_of(&session.election, key.verifier().name().as_str());
-            match slot {
-                Some((id, Slot::S)) => Err(Failure::usage(format!(
-                    "this is the key of the secretary of {id}; only the chair reports"
-                ))
-                .advise(SECRETARY_ADVICE)),
-                Some((id, Slot::A | Slot::B)) => session
-                    .unit(&id)
-                    .await
-                    .ok_or_else(|| foreign_key_failure(key.verifier())),
-                None => Err(foreign_key_failure(key.verifier())),
-            }
+    let [key] = session.keys.as_slice() else {
+        return Err(Failure::usage("a chair's report has one signature")
+            .advise("give one --key; two operators must also give --channel"));
+    };
+    let unit = match signers::slot_of(&session.election, key.verifier().name().as_str()) {
+        Some((id, Slot::S)) => {
+            let what = format!("this is the key of the secretary of {id}; only the chair reports");
+            return Err(Failure::usage(what).advise(SECRETARY_ADVICE));
         }
-        _ => Err(Failure::usage("a chair's report has one signature")
-            .advise("give one --key; two operators must also give --channel")),
-    }
+        Some((id, Slot::A | Slot::B)) => session.unit(&id).await,
+        None => None,
+    };
+    unit.ok_or_else(|| foreign_key_failure(key.verifier()))
 }
 
 /// Tells the user where the draft is and how to continue.

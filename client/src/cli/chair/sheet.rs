@@ -51,11 +51,8 @@ impl BlankSheet {
         if self.remote.network.nodes.is_empty() {
             return Err(not_found().why("a unit that was added later is found only with --nodes"));
         }
-        let unit = current_report::fetch_unit(
-            &self.reader.connect(output, &self.remote.network)?,
-            &self.unit,
-        )
-        .await;
+        let connections = self.reader.connect(output, &self.remote.network)?;
+        let unit = current_report::fetch_unit(&connections, &self.unit).await;
         unit.ok_or_else(|| not_found().why("neither the bundle nor a node that responds has it; under an embargo, give its chair's key with --read-key"))
     }
 }

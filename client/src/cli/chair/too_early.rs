@@ -39,10 +39,8 @@ async fn is_before_opening(connections: &Connections, opens: UnixSeconds) -> boo
         client.get_status(v1::GetStatusRequest {}).await
     });
     let is_early = |time: u64| time < opens.get();
-    if !answer
-        .await
-        .is_ok_and(|node| node.time.is_some_and(is_early))
-    {
+    let first_time = answer.await.ok().and_then(|node| node.time);
+    if !first_time.is_some_and(is_early) {
         return false;
     }
     let view = View::of(connections).await;

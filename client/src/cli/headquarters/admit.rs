@@ -55,9 +55,7 @@ impl Admit {
                 warn(&format!("skipped: {label} needs a new card: {refusal}"));
                 continue;
             }
-            session
-                .prompt_output()
-                .say(&person.facts.lines().join("\n"));
+            session.explain(&person.facts.lines().join("\n"));
             session.print_leaf(&person.leaf);
             enrolments.push(person);
         }
@@ -116,10 +114,8 @@ fn enrolment(session: &SigningSession, offer: Offer) -> Outcome<Option<Enrolment
     let label = format!("{} {}", offer.number.0, offer.name);
     if !is_named_after(key.name(), &session.election, offer.number) {
         // Such a key would count as another person's.
-        warn(&format!(
-            "skipped: {label}, whose key has the name `{}`",
-            key.name()
-        ));
+        let why = format!("whose key has the name `{}`", key.name());
+        warn(&format!("skipped: {label}, {why}"));
         return Ok(None);
     }
     let is_proven = is_vouched(&offer, &session.election);
@@ -128,16 +124,14 @@ fn enrolment(session: &SigningSession, offer: Offer) -> Outcome<Option<Enrolment
             "{label}: no card has signed this key, so compare its id at the desk"
         ));
     }
+    // The supervisor who admitted the person; `None` for people on a registrar's list.
+    let supervisor = offer.admission.map(|supervisor| supervisor.name);
     let facts = Facts::default()
         .with("number", offer.number.0)
         .with("name", offer.name)
         .with("role", offer.role)
         .with("key_id", key.id().to_string())
-        // The supervisor who admitted the person; `None` for people on a registrar's list.
-        .with(
-            "admitted_by",
-            offer.admission.map(|supervisor| supervisor.name),
-        )
+        .with("admitted_by", supervisor)
         // Whether the person's card has signed the key.
         .with("vouched", is_proven);
     let leaf = enrolment_leaf(session.header(), offer.role, key);
@@ -163,15 +157,11 @@ async fn fetch_offers(desks: &Desks, session: &SigningSession) -> Outcome<Vec<Of
     let majority = nodes / 2 + 1;
     if answers.len() < majority {
         if let Some(error @ NotDone::Refused { .. }) = refusal {
-            return Err(desk_failure(
-                "headquarters did not list the new keys",
-                &error,
-            ));
+            let what = "headquarters did not list the new keys";
+            return Err(desk_failure(what, &error));
         }
-        let what = format!(
-            "only {} of {nodes} nodes listed the new keys",
-            answers.len()
-        );
+        let count = answers.len();
+        let what = format!("only {count} of {nodes} nodes listed the new keys");
         return Err(Failure::new(Exit::NoAnswer, what)
             .why("a majority must agree, because a single node could show false keys")
             .advise("give all nodes in --nodes, and start those that are down"));

@@ -46,10 +46,8 @@ impl Act for Attest {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let evidence = evidence::from_files(&self.evidence)?;
         let own_unit = secretary_unit(session);
-        let channel = self
-            .channel
-            .or_else(|| own_unit.is_some().then_some(Channel::Room));
-        let channel = channel.ok_or_else(|| {
+        let default_channel = own_unit.is_some().then_some(Channel::Room);
+        let channel = self.channel.or(default_channel).ok_or_else(|| {
             Failure::usage("`--channel` is missing")
                 .advise("say where the figures came from: paper, phone, photo or room")
         })?;
@@ -79,10 +77,8 @@ impl Act for Attest {
 async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, AttestedSheet)> {
     let sheet = AttestedSheet::parse(&files::read_text(file)?)
         .map_err(|error| sheet_file::unreadable(file, &error))?;
-    Ok((
-        sheet_file::unit_of_sheet(session, &sheet.unit).await?,
-        sheet,
-    ))
+    let unit = sheet_file::unit_of_sheet(session, &sheet.unit).await?;
+    Ok((unit, sheet))
 }
 
 /// Asks for the sheet's figures.

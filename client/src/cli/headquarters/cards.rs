@@ -180,11 +180,8 @@ impl StaffCards {
         if old_cards.is_empty() || self.yes || self.replace {
             return Ok(());
         }
-        let question = format!(
-            "These cards will end: {}. Replace them?",
-            old_cards.join(", ")
-        );
-        if output.ask(&question)? {
+        let names = old_cards.join(", ");
+        if output.ask(&format!("These cards will end: {names}. Replace them?"))? {
             return Ok(());
         }
         let what = "people in this list have cards already; no card was made";
@@ -201,18 +198,12 @@ impl StaffCards {
         if self.yes || !output.can_ask() {
             return Ok(());
         }
-        let rows = assignees
-            .iter()
-            .map(|NumberedPerson { person, number, .. }| {
-                let role = role_name(person.role);
-                [number.to_string(), person.name.clone(), role]
-            });
-        let people = table(["card", "name", "role"], rows);
-        Output {
-            quiet: false,
-            ..output
-        }
-        .say(&people);
+        let row = |NumberedPerson { person, number, .. }: &NumberedPerson| {
+            let role = role_name(person.role);
+            [number.to_string(), person.name.clone(), role]
+        };
+        let people = table(["card", "name", "role"], assignees.iter().map(row));
+        output.with_quiet(false).say(&people);
         if output.ask("Sign these cards?")? {
             return Ok(());
         }
@@ -225,10 +216,8 @@ impl StaffCards {
             Card::new(*number, person.name.clone(), person.role, &mut SystemRandom)
         };
         let cards: Vec<Card> = assignees.iter().map(card).collect();
-        let pages = self
-            .pages
-            .as_ref()
-            .map(|url| self.second_pages.addresses(url, election));
+        let url = self.pages.as_ref();
+        let pages = url.map(|url| self.second_pages.addresses(url, election));
         let pdf = draw(election, &cards, pages.transpose()?.as_ref(), self.paper)?;
         files::write_private(&self.out, &pdf)?;
         Ok(cards)
@@ -252,13 +241,8 @@ impl StaffCards {
             outbox: self.outbox.clone(),
             passphrases: self.passphrases.clone(),
         };
-        let quiet = Output {
-            quiet: true,
-            ..output
-        };
-        let session = options
-            .open(quiet, registrars.into_iter().map(Into::into).collect())
-            .await?;
+        let keys = registrars.into_iter().map(Into::into).collect();
+        let session = options.open(output.with_quiet(true), keys).await?;
         let mut enrolments = Vec::with_capacity(cards.len());
         for card in cards {
             let Some(key) = card.signing_key(&session.election) else {
@@ -346,10 +330,8 @@ pub(crate) fn draw(
     pages: Option<&CardAddresses>,
     paper: PaperSize,
 ) -> Outcome<Vec<u8>> {
-    let pdf_cards: Vec<pdf::Card> = cards
-        .iter()
-        .map(|card| printed_card(election, card, pages))
-        .collect();
+    let pdf_cards = cards.iter().map(|card| printed_card(election, card, pages));
+    let pdf_cards: Vec<pdf::Card> = pdf_cards.collect();
     pdf::cards(paper.into(), &pdf_cards).or_fail(Exit::Failed, "cannot draw the cards")
 }
 

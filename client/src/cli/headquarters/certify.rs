@@ -175,11 +175,9 @@ async fn show_results(
             "only the candidates' totals were compared with the log, because no node answered about the rest",
         ),
     }
-    session.prompt_output().say(&contests);
+    session.explain(&contests);
     match canvass::fetch(connections, false).await {
-        Ok(canvass) if canvass.has_paper => session
-            .prompt_output()
-            .say(&canvass::summary_text(&canvass)),
+        Ok(canvass) if canvass.has_paper => session.explain(&canvass::summary_text(&canvass)),
         Ok(_) => {}
         // Nodes of earlier releases have no canvass, and their results can still be certified.
         Err(_) => warn("cannot show which precincts agree with paper; `tally canvass` says why"),
@@ -200,11 +198,8 @@ async fn contests_text(
             Some(contest) => fetch_results(connections, Some(contest.id)).await?,
             None => all_results.clone(),
         };
-        if !totals
-            .rows
-            .iter()
-            .all(|row| matches_results(contest_rules, row, &results.statewide))
-        {
+        let is_current = |row| matches_results(contest_rules, row, &results.statewide);
+        if !totals.rows.iter().all(is_current) {
             return Err(no_totals_failure(RESULTS_CHANGED));
         }
         let snapshot = Snapshot::from(results);
@@ -221,10 +216,8 @@ fn no_totals_failure(what: &str) -> Failure {
 
 /// Whether a row of the totals has the result that is shown. Its other numbers include the test line.
 fn matches_results(contest_rules: &Rules, row: &TotalsRow, current: &[v1::GroupResult]) -> bool {
-    let group = row
-        .group
-        .as_ref()
-        .and_then(|id| contest_rules.part_group(id));
+    let id = row.group.as_ref();
+    let group = id.and_then(|id| contest_rules.part_group(id));
     let Some((group, signed_result)) = group.zip(row.sde.as_ref()) else {
         return true;
     };

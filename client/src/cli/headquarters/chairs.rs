@@ -98,12 +98,8 @@ impl SendChairList {
             }
             let progress =
                 Progress::start(output, "loading the chairs of", chairs.len(), "precincts");
-            let requests = chair_lists(
-                &election,
-                chairs.clone(),
-                desk_state.time.unwrap_or_default(),
-                &registrar,
-            );
+            let time = desk_state.time.unwrap_or_default();
+            let requests = chair_lists(&election, chairs.clone(), time, &registrar);
             let requests = requests.or_fail(Exit::Usage, "the list cannot be signed")?;
             for (index, request) in requests.iter().enumerate() {
                 progress.set(index * chairs.len() / requests.len());

@@ -83,8 +83,7 @@ impl Act for AnswerDispute {
         let entry = self.dispute.find(session).await?;
         match &entry.leaf {
             Some(leaf @ Leaf::Dispute(_)) => {
-                let lines = session.leaf_lines(leaf);
-                session.prompt_output().say(&lines.join("\n"));
+                session.explain(&session.leaf_lines(leaf).join("\n"));
             }
             Some(leaf) => {
                 return Err(Failure::usage("that leaf is not a dispute")

@@ -146,10 +146,8 @@ async fn offer_to_save(
         Some(folder) => folder,
         None if !options.yes && !options.dry_run && output.ask_with_default(question, true)? => {
             let prompt = Input::<String>::new().with_prompt("Into which folder");
-            prompt
-                .default("photographs".to_owned())
-                .interact_text()?
-                .into()
+            let name = prompt.default("photographs".to_owned()).interact_text()?;
+            PathBuf::from(name)
         }
         None => {
             warn(
@@ -158,12 +156,9 @@ async fn offer_to_save(
             return Ok(());
         }
     };
-    let count_text = counted(
-        photographs::save(session, desks, &folder).await?,
-        "photograph",
-    );
-    let folder = folder.display();
-    session.prompt_output().say(&format!(
+    let count = photographs::save(session, desks, &folder).await?;
+    let (count_text, folder) = (counted(count, "photograph"), folder.display());
+    session.explain(&format!(
         "saved {count_text} in `{folder}`, which only you can open; they may show names"
     ));
     Ok(())
@@ -172,21 +167,16 @@ async fn offer_to_save(
 /// The places that may still have the data, with the machines that are no longer nodes.
 fn copy_locations(election: &Election) -> Vec<String> {
     let nodes = &election.latest().manifest().nodes;
-    let old_versions = election
-        .versions()
-        .iter()
-        .take_while(|it| it.hash() != election.latest().hash());
-    let replaced = old_versions
-        .flat_map(|it| &it.manifest().nodes)
-        .filter(|it| !nodes.contains(it));
+    let versions = election.versions().iter();
+    let old_versions = versions.take_while(|it| it.hash() != election.latest().hash());
+    let old_nodes = old_versions.flat_map(|it| &it.manifest().nodes);
+    let replaced = old_nodes.filter(|it| !nodes.contains(it));
     let replaced: BTreeSet<String> = replaced.map(|node| node.id.to_string()).collect();
     let describe_disk =
         |id| format!("the disk of the replaced machine {id}, which deletes nothing by itself");
-    COPY_LOCATIONS
-        .map(str::to_owned)
-        .into_iter()
-        .chain(replaced.iter().map(describe_disk))
-        .collect()
+    let locations = COPY_LOCATIONS.map(str::to_owned).into_iter();
+    let disks = replaced.iter().map(describe_disk);
+    locations.chain(disks).collect()
 }
 
 /// Prints which nodes have carried out the deletion with this number.
@@ -219,10 +209,7 @@ async fn count_deletions(desks: &Desks) -> Outcome<u64> {
         return Err(Failure::new(Exit::NoAnswer, "no node answers").advise(advice));
     }
     let deletions = states.iter().filter_map(|desk| desk.forgotten.as_ref());
-    Ok(deletions
-        .map(|deletion| deletion.times)
-        .max()
-        .unwrap_or_default())
+    Ok(deletions.map(|it| it.times).max().unwrap_or_default())
 }
 
 /// The text to sign, with the next number that the nodes expect.
@@ -247,12 +234,8 @@ async fn wait_for_deletion(
     let mut deleted = BTreeSet::new();
     let start = Instant::now();
     loop {
-        for deletion in desks
-            .each()
-            .await
-            .into_iter()
-            .filter_map(|desk| desk.forgotten)
-        {
+        let states = desks.each().await;
+        for deletion in states.into_iter().filter_map(|desk| desk.forgotten) {
             if deletion.is_off_disk && deletion.times >= number && missing.remove(&deletion.node) {
                 deleted.insert(deletion.node);
             }

@@ -42,9 +42,8 @@ pub(crate) struct PlanHotline {
 
 impl HotlineCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        match self {
-            HotlineCommand::Plan(command) => command.plan(output),
-        }
+        let HotlineCommand::Plan(command) = self;
+        command.plan(output)
     }
 }
 
@@ -101,10 +100,7 @@ const MAX_MINUTES: u64 = 7 * 24 * 60;
 
 fn parse_minutes(text: &str) -> Result<Duration, String> {
     let (minutes, seconds) = text.split_once(':').unwrap_or((text, "0"));
-    let whole_minutes = minutes
-        .parse::<u64>()
-        .ok()
-        .filter(|minutes| *minutes <= MAX_MINUTES);
+    let whole_minutes = minutes.parse::<u64>().ok().filter(|it| *it <= MAX_MINUTES);
     let extra_seconds = seconds.parse::<u64>().ok().filter(|seconds| *seconds < 60);
     let duration = whole_minutes.zip(extra_seconds).map(|(minutes, seconds)| {
         Duration::from_mins(minutes).saturating_add(Duration::from_secs(seconds))

@@ -14,7 +14,6 @@ use client_core::random::{Random as _, SystemRandom};
 use keyfile::SecretKey;
 use note::{KeyName, SignerKey, VerifierKey};
 
-pub(crate) use self::cards::key_id;
 use crate::cli::shared::{Facts, Failure, Outcome, Output, Passphrases, files, key_place, secrets};
 
 /// Print the chairs' cards, replace a lost card, and make personal keys.
@@ -128,10 +127,8 @@ impl NewKey {
         let key = SecretKey::Signer(SignerKey::from_seed(name, SystemRandom.card_seed()));
         self.passphrases
             .write_new(output, &self.out, &key, self.encrypt)?;
-        output.say(&format!(
-            "the secret key is in {}; keep it secret",
-            self.out.display()
-        ));
+        let file = self.out.display();
+        output.say(&format!("the secret key is in {file}; keep it secret"));
         print_public_key(output, key.verifier())
     }
 }
@@ -152,12 +149,10 @@ impl Encrypt {
                 self.file.display()
             )));
         }
-        let key = file
-            .open(None)
-            .map_err(|error| secrets::failure(&self.file, &error))?;
+        let failure = |error| secrets::failure(&self.file, &error);
+        let key = file.open(None).map_err(failure)?;
         let text = self.passphrases.seal(output, &key)?;
-        keyfile::write_over(&self.file, &text)
-            .map_err(|error| secrets::failure(&self.file, &error))?;
+        keyfile::write_over(&self.file, &text).map_err(failure)?;
         output.say("the disk or a copy may still contain the unencrypted key");
         print_public_key(output, key.verifier())
     }

@@ -17,9 +17,7 @@ use super::delivery::Delivery;
 use super::desk_failure;
 use crate::cli::on_network;
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, causes, secrets, warn,
-};
+use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, causes, secrets, warn};
 use poll::{PollError, Poller};
 
 /// The pause between two checks of the mailbox.
@@ -96,10 +94,9 @@ impl Mail {
             let password = text.lines().next().unwrap_or_default();
             return Ok(Credentials::Password(password.trim().to_owned()));
         }
-        TokenFile::parse(&text).map(Credentials::Tokens).or_fail(
-            Exit::Usage,
-            format!("cannot use `{}`", self.password_file.display()),
-        )
+        let what = format!("cannot use `{}`", self.password_file.display());
+        let file = TokenFile::parse(&text).or_fail(Exit::Usage, what)?;
+        Ok(Credentials::Tokens(file))
     }
 
     async fn poll_forever(
@@ -143,15 +140,11 @@ impl Mail {
                 Err(PollError::Desk(error))
                     if self.once || matches!(error, NotDone::Refused { .. }) =>
                 {
-                    return Err(desk_failure(
-                        "headquarters did not accept the messages",
-                        &error,
-                    ));
+                    let what = "headquarters did not accept the messages";
+                    return Err(desk_failure(what, &error));
                 }
                 Err(PollError::Mail(error)) if self.once => {
-                    return Err(
-                        Failure::new(Exit::Failed, "cannot read the mailbox").because(&error)
-                    );
+                    return Err(error).or_fail(Exit::Failed, "cannot read the mailbox");
                 }
                 // Errors of the mail server are often short, and only messages that headquarters
                 // has were marked.
@@ -177,9 +170,8 @@ impl Credentials {
             Self::Password(password) => Ok(SignIn::Password(password.clone())),
             Self::Tokens(file) => {
                 let token = file.token().await;
-                Ok(SignIn::Token(
-                    token.map_err(|error| PollError::Mail(error.into()))?,
-                ))
+                let token = token.map_err(|error| PollError::Mail(error.into()))?;
+                Ok(SignIn::Token(token))
             }
         }
     }

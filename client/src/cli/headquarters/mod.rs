@@ -110,11 +110,10 @@ fn sign_or_save(
     earlier: Vec<SignatureLine>,
     next_command: impl FnOnce(&str) -> String,
 ) -> Outcome<Option<SignedNote>> {
+    let output = session.output;
     session.confirm(question)?;
     if session.options.dry_run {
-        session
-            .output
-            .say("nothing was signed and nothing was sent");
+        output.say("nothing was signed and nothing was sent");
         return Ok(None);
     }
     let mut signatures = earlier;
@@ -126,8 +125,6 @@ fn sign_or_save(
     };
     files::write_new(file, note.bytes())?;
     let next_command = next_command(&shell::path(file));
-    session
-        .output
-        .say(&format!("signed; the other person runs `{next_command}`"));
+    output.say(&format!("signed; the other person runs `{next_command}`"));
     Ok(None)
 }

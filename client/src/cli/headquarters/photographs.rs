@@ -22,12 +22,8 @@ const LIST_FILE: &str = "photographs.csv";
 /// second run fetches only the missing files.
 pub(super) async fn save(session: &SigningSession, desks: &Desks, folder: &Path) -> Outcome<usize> {
     let registrar = session.first_key()?;
-    let failure = |error: NotDone| {
-        desk_failure(
-            "the photographs were not saved, and nothing was deleted",
-            &error,
-        )
-    };
+    let what = "the photographs were not saved, and nothing was deleted";
+    let failure = |error: NotDone| desk_failure(what, &error);
     let request = || signed_request(session, registrar);
     let photographs = desks.photographs(&request()?).await.map_err(failure)?;
     files::make_private_folder(folder)?;
@@ -39,11 +35,8 @@ pub(super) async fn save(session: &SigningSession, desks: &Desks, folder: &Path)
         let file = if let Some(file) = saved_file(folder, &dir, &hash) {
             file
         } else {
-            let bytes = desks
-                .photograph(&request()?, &hash)
-                .await
-                .map_err(failure)?;
-            write(folder, &dir, &hash, &bytes)?
+            let answer = desks.photograph(&request()?, &hash).await;
+            write(folder, &dir, &hash, &answer.map_err(failure)?)?
         };
         rows.push(row(photograph, &file, &hash));
     }
@@ -60,10 +53,8 @@ fn signed_request(session: &SigningSession, registrar: &SignerKey) -> Outcome<no
 
 /// The name of a photograph's folder. A node's answer must not lead out of the folder that the person has named.
 fn subfolder_name(photograph: &Photograph) -> String {
-    let unit = photograph
-        .unit
-        .as_deref()
-        .and_then(|it| UnitId::parse(it).ok());
+    let unit = photograph.unit.as_deref();
+    let unit = unit.and_then(|it| UnitId::parse(it).ok());
     let unit = unit.filter(|id| id.as_str().contains(|character| character != '.'));
     unit.map_or_else(|| NO_PRECINCT.to_owned(), |id| id.to_string())
 }
@@ -100,11 +91,8 @@ fn write(folder: &Path, dir: &str, hash: &Hash, bytes: &[u8]) -> Outcome<PathBuf
     let file_type = FILE_TYPES
         .iter()
         .find(|(_, offset, magic)| has_magic(*offset, magic));
-    let file = file_path(
-        dir,
-        hash,
-        file_type.map_or("bin", |(extension, ..)| extension),
-    );
+    let extension = file_type.map_or("bin", |(extension, ..)| extension);
+    let file = file_path(dir, hash, extension);
     files::make_folder(&folder.join(dir))?;
     let path = folder.join(&file);
     // The nodes delete their copies next, so this one must be on the disk.
@@ -118,17 +106,14 @@ fn row(photograph: &Photograph, file: &Path, hash: &Hash) -> [String; 5] {
     let received_at = photograph
         .came
         .map(|it| timestamp(UnixSeconds::new(it / 1000)));
-    let readers: Vec<String> = photograph
-        .readers
-        .iter()
-        .map(|it| it.0.to_string())
-        .collect();
+    let cards = photograph.readers.iter();
+    let cards: Vec<String> = cards.map(|number| number.0.to_string()).collect();
     [
         export::as_text(&subfolder_name(photograph)),
         export::as_text(&file.display().to_string()),
         hash.to_hex(),
         received_at.map(|time| time.to_string()).unwrap_or_default(),
-        readers.join(" and "),
+        cards.join(" and "),
     ]
 }
 

@@ -144,12 +144,11 @@ fn find_county(roster: &Roster, name: &str) -> Option<CountyId> {
         text.strip_suffix(" county").unwrap_or(&text).to_owned()
     };
     let name = normalise(name);
-    let mut counties = roster.counties();
-    let by_id = roster
-        .counties()
-        .find(|county| normalise(county.id.as_str()) == name);
-    let found = by_id.or_else(|| counties.find(|county| normalise(&county.name) == name));
-    found.map(|county| county.id.clone())
+    let has_id = |county: &&County| normalise(county.id.as_str()) == name;
+    let has_name = |county: &&County| normalise(&county.name) == name;
+    let by_id = roster.counties().find(has_id);
+    let county = by_id.or_else(|| roster.counties().find(has_name))?;
+    Some(county.id.clone())
 }
 
 fn county_label(county: &County) -> String {

@@ -109,9 +109,7 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
         None => None,
     };
     let rules = session.rules();
-    let rules = known_unit
-        .as_ref()
-        .map_or(rules, |unit| rules.of_unit(unit));
+    let rules = known_unit.as_ref().map_or(rules, |it| rules.of_unit(it));
     let Some(worksheet) = worksheet.filter(|it| it.lists_cells_of(rules)) else {
         let why = if matches!(leaf, Leaf::Attest(_) | Leaf::Submission(_)) {
             "a cell is unreadable or missing".to_owned()
@@ -166,14 +164,13 @@ async fn show_differences(session: &SigningSession, unit: &UnitId, worksheet: &W
     };
     if let Ok(Some(current)) = current_report::find(connections, unit).await {
         let changes = current_report::changes(session.rules(), &current.worksheet, worksheet);
-        let changes = if changes.is_empty() {
-            "the current figures are the same".to_owned()
+        if changes.is_empty() {
+            session.explain("the current figures are the same");
         } else {
-            format!(
-                "differences from the current figures:\n  {}",
-                changes.join("\n  ")
-            )
-        };
-        session.prompt_output().say(&changes);
+            let changes = changes.join("\n  ");
+            session.explain(&format!(
+                "differences from the current figures:\n  {changes}"
+            ));
+        }
     }
 }

@@ -157,10 +157,8 @@ async fn restore_photographs(
             warn(&format!("`{name}` is damaged and was skipped"));
             continue;
         }
-        delivery
-            .enqueue_photograph(restored_mail(&name, &bytes), &bytes)
-            .await
-            .map_err(failure)?;
+        let upload = delivery.enqueue_photograph(restored_mail(&name, &bytes), &bytes);
+        upload.await.map_err(failure)?;
         counts.photographs = counts.photographs.saturating_add(1);
     }
     Ok(())

@@ -8,7 +8,7 @@ use receipt::leaf::{Decision, FindingName};
 use crate::cli::shared::chosen_report::ChosenReport;
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::leaf_name::{FoundLeaf, LeafName, leaf_name};
-use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, warn};
+use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, describe, warn};
 
 /// Decide about a unit under review; one or two reviewers sign.
 #[derive(Debug, Args)]
@@ -117,36 +117,28 @@ fn check_take(
     let rules = session.rules();
     let listed_unit = session.election.latest().roster().unit(unit);
     if let Some(listed_unit) = listed_unit {
-        session.prompt_output().say(&format!(
-            "New figures: {}",
-            crate::cli::shared::describe::summary(rules, listed_unit, &figures)
-        ));
+        let summary = describe::summary(rules, listed_unit, &figures);
+        session.explain(&format!("New figures: {summary}"));
     }
     if let Some(current) = current {
         let changes = current_report::changes(rules, &current.worksheet, &figures);
-        session
-            .prompt_output()
-            .say(&format!("changes:\n  {}", changes.join("\n  ")));
+        session.explain(&format!("changes:\n  {}", changes.join("\n  ")));
     }
     Ok(())
 }
 
 /// Warns about codes that are not open, because the nodes would refuse them.
 fn warn_if_not_open(current: &CurrentReport, findings: &[FindingName]) {
-    let codes: Vec<&str> = current
-        .open_findings
-        .iter()
-        .map(|finding| finding.code.as_str())
-        .collect();
+    let open_findings = current.open_findings.iter();
+    let codes: Vec<&str> = open_findings.map(|it| it.code.as_str()).collect();
     let open_codes = match codes.as_slice() {
         [] => "nothing".to_owned(),
         codes => codes.join(", "),
     };
-    for code in findings {
-        if !codes.contains(&code.as_str()) {
+    for code in findings.iter().map(FindingName::as_str) {
+        if !codes.contains(&code) {
             warn(&format!(
-                "`{}` is not open for this precinct; open: {open_codes}",
-                code.as_str()
+                "`{code}` is not open for this precinct; open: {open_codes}"
             ));
         }
     }

@@ -9,8 +9,10 @@ use receipt::Leaf;
 use receipt::leaf::{Earlier, KeyReference, Place, Role};
 
 use super::admit::is_named_after;
-use super::key::{holder, key_id};
-use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, files, warn};
+use super::key::holder;
+use crate::cli::shared::{
+    Act, Failure, Outcome, ReasonFlag, SigningSession, files, key_card, warn,
+};
 
 /// Revoke a key, so that it can no longer sign; two registrars sign.
 #[derive(Debug, Args)]
@@ -36,7 +38,7 @@ pub(crate) struct Revoke {
     #[arg(long, value_name = "NUMBER")]
     card_number: Option<u32>,
     /// The key's id, as a card or a message shows it.
-    #[arg(long, value_name = "ID", value_parser = key_id)]
+    #[arg(long, value_name = "ID", value_parser = key_card::parse_id)]
     key_id: Option<KeyId>,
     /// Also put earlier acts of the key in doubt.
     #[arg(long)]

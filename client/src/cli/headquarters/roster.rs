@@ -195,12 +195,11 @@ impl AddUnit {
         }
         // Names in a roster file may have any letters, but this act is a note, and notes are ASCII.
         if !unit.name.is_ascii() {
-            return Err(Failure::usage(format!("`{}` cannot be signed on the night", unit.name),
-            )
-            .why("an act is a signed note, which can have only ASCII letters")
-            .advise(
-                "write the name without accents; a roster made before the night may have them",
-            ));
+            let what = format!("`{}` cannot be signed on the night", unit.name);
+            let why = "an act is a signed note, which can have only ASCII letters";
+            let advice =
+                "write the name without accents; a roster made before the night may have them";
+            return Err(Failure::usage(what).why(why).advise(advice));
         }
         // The act has a line of the roster file, so the line must be valid.
         Unit::parse_line(&unit.to_line()).map_err(|what| {
@@ -257,22 +256,15 @@ impl Merge {
         if session.rules().sheets().next().is_none() {
             return Ok(());
         }
-        let (from, into) = (
-            session.unit(&self.from).await,
-            session.unit(&self.into).await,
-        );
-        match (
-            from.as_ref().and_then(Unit::sheet),
-            into.as_ref().and_then(Unit::sheet),
-        ) {
-            (Some(one), Some(other)) if one != other => Err(Failure::usage(
-                "precincts with different contests cannot be merged",
-            )
-            .why(format!(
-                "`{}` has the sheet `{one}`, and `{}` has `{other}`",
-                self.from, self.into
-            ))
-            .advise("let each report its own sheet, even if they meet in one room")),
+        let (from, into) = (&self.from, &self.into);
+        let units = [session.unit(from).await, session.unit(into).await];
+        match units.each_ref().map(|unit| unit.as_ref()?.sheet()) {
+            [Some(one), Some(other)] if one != other => {
+                let why = format!("`{from}` has the sheet `{one}`, and `{into}` has `{other}`");
+                let what = "precincts with different contests cannot be merged";
+                let advice = "let each report its own sheet, even if they meet in one room";
+                Err(Failure::usage(what).why(why).advise(advice))
+            }
             _ => Ok(()),
         }
     }
@@ -281,11 +273,8 @@ impl Merge {
 impl Act for Withdraw {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         session.check_group(&self.group)?;
-        Ok(roster_leaf(
-            session,
-            self.why,
-            Amendment::Withdraw(self.group),
-        ))
+        let withdrawal = Amendment::Withdraw(self.group);
+        Ok(roster_leaf(session, self.why, withdrawal))
     }
 }
 

@@ -78,17 +78,13 @@ impl Scan {
                     let advice = "give the same file in --copy as the other person";
                     return Err(Failure::usage(what).advise(advice));
                 }
-                session
-                    .output
-                    .say(&format!("a copy of the sheet of {}", release.unit));
+                output.say(&format!("a copy of the sheet of {}", release.unit));
                 (text, signatures)
             }
             (None, Some(unit), Some(original_name)) => {
                 session.check_unit(unit);
-                (
-                    signed_text(&new_release(&session, unit, original_name, copy)?),
-                    Vec::new(),
-                )
+                let release = new_release(&session, unit, original_name, copy)?;
+                (signed_text(&release), Vec::new())
             }
             (None, ..) => return Err(Failure::usage("give the precinct and --of")),
         };
@@ -142,7 +138,7 @@ fn save_for_review(session: &SigningSession, picture: &[u8]) -> Outcome<()> {
         "Everybody will see exactly this file; open it now:\n  {}",
         file.display()
     );
-    session.prompt_output().say(&message);
+    session.explain(&message);
     Ok(())
 }
 

@@ -55,10 +55,8 @@ pub(crate) fn advice_on_sheets(leaf: &Leaf) -> Option<String> {
         return None;
     };
     let mut subjects = amend.edits.iter().map(caucus::Edit::subject);
-    if subjects
-        .clone()
-        .any(|subject| matches!(subject, EditSubject::NewGroup(_)))
-    {
+    let is_new_group = |subject: &EditSubject| matches!(subject, EditSubject::NewGroup(_));
+    if subjects.clone().any(is_new_group) {
         return Some(format!(
             "Printed sheets lack a candidate now, and have one spare row. {PRINT_ADVICE}"
         ));

@@ -59,7 +59,9 @@ impl Network {
             return Err(Failure::usage("no nodes were given")
                 .advise("give --nodes host:port,host:port or set TALLY_NODES"));
         }
-        self.ca.as_deref().or_else(|| system_ca_file().map(Path::new)).ok_or_else(|| {
+        let given = self.ca.as_deref();
+        let file = given.or_else(|| system_ca_file().map(Path::new));
+        file.ok_or_else(|| {
             Failure::usage("no certificate to verify the nodes")
                 .advise("give --ca FILE or set TALLY_CA; the party has this file as ca.crt, and it is no secret")
         })
@@ -149,12 +151,10 @@ impl OutboxFolder {
     /// Opens the outbox and creates its folder if it is missing.
     pub(crate) fn open(&self) -> Outcome<Outbox<Directory>> {
         let folder = self.folder()?;
+        let what = format!("cannot open the outbox `{}`", folder.display());
         Directory::open(&folder)
             .map(Outbox::new)
-            .or_fail(
-                Exit::Failed,
-                format!("cannot open the outbox `{}`", folder.display()),
-            )
+            .or_fail(Exit::Failed, what)
             .advise("nothing was sent; give another folder with --outbox DIR")
     }
 }

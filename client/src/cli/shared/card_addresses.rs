@@ -27,9 +27,8 @@ impl SecondPages {
     pub(crate) fn addresses(&self, first: &str, election: &Election) -> Outcome<CardAddresses> {
         let trim = |address: &str| address.trim_end_matches('/').to_owned();
         let (first, second) = (trim(first), self.second_pages.as_deref().map(trim));
-        if second
-            .as_ref()
-            .is_some_and(|it| it.eq_ignore_ascii_case(&first))
+        if let Some(second) = &second
+            && second.eq_ignore_ascii_case(&first)
         {
             return Err(
                 Failure::usage("--pages and --second-pages are the same address")
@@ -37,11 +36,8 @@ impl SecondPages {
             );
         }
         if election.kind() == ElectionKind::Live {
-            for url in second
-                .iter()
-                .chain([&first])
-                .filter(|it| it.starts_with("http:"))
-            {
+            let urls = second.iter().chain([&first]);
+            for url in urls.filter(|it| it.starts_with("http:")) {
                 warn(&format!(
                     "`{url}` is not encrypted; give an address with https:// for a live election"
                 ));

@@ -35,9 +35,7 @@ impl ChosenReport {
                 let current = current_report::find(connections, unit).await.ok().flatten();
                 match current {
                     Some(current) if current.hash == hash => {
-                        session
-                            .prompt_output()
-                            .say(&current.describe(session.rules()));
+                        session.explain(&current.describe(session.rules()));
                         Ok((hash, Some(current)))
                     }
                     Some(_) | None => {
@@ -48,9 +46,7 @@ impl ChosenReport {
             }
             (None, Some(connections)) => {
                 let current = current_report::require(connections, unit).await?;
-                session
-                    .prompt_output()
-                    .say(&current.describe(session.rules()));
+                session.explain(&current.describe(session.rules()));
                 Ok((current.hash, Some(current)))
             }
             (None, None) => Err(Failure::usage(

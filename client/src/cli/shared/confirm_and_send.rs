@@ -11,9 +11,7 @@ use super::describe::{self, row};
 use super::effect::{self, EffectView};
 use super::send::{self, SendResult};
 use super::signers::{NoteSigners, SIGN_TOGETHER};
-use super::{
-    Exit, Failure, Outcome, Output, SessionKey, SigningSession, Wording, amended, warn, warnings,
-};
+use super::{Exit, Failure, Outcome, SessionKey, SigningSession, Wording, amended, warn, warnings};
 
 /// How many acts are on their way at the same time.
 const MAX_IN_FLIGHT: usize = 8;
@@ -83,9 +81,8 @@ impl SigningSession {
             return Ok(answer);
         };
         effect::authenticate_reader(connections, leaf).await;
-        Ok(effect::request_effect(connections, request)
-            .await
-            .or(answer))
+        let with_totals = effect::request_effect(connections, request).await;
+        Ok(with_totals.or(answer))
     }
 
     /// Describes acts and their effect, asks, signs and sends them, and prints the outcome with the state.
@@ -105,7 +102,7 @@ impl SigningSession {
         let wording = self.wording_for(leaf, answer).await;
         let description = self.describe(acts, answer, &wording);
         if !self.options.dry_run {
-            self.prompt_output().say(&description.join("\n"));
+            self.explain(&description.join("\n"));
         }
         match answer {
             Some(answer) => self.check_warnings(answer, &signers, &wording)?,
@@ -155,11 +152,9 @@ impl SigningSession {
         }
         // An earlier release computes the effect of the first act alone.
         let answer = answer.filter(|it| names.is_empty() || !effect::lacks_warnings(it));
-        description.extend(
-            answer
-                .iter()
-                .flat_map(|answer| EffectView { leaf, answer }.changes(wording)),
-        );
+        if let Some(answer) = answer {
+            description.extend(EffectView { leaf, answer }.changes(wording));
+        }
         description
     }
 
@@ -168,8 +163,7 @@ impl SigningSession {
     pub(crate) async fn print_effect(&self, leaf: &Leaf) {
         if let Some(answer) = &self.effect_of(leaf).await {
             let wording = self.wording_for(leaf, Some(answer)).await;
-            self.prompt_output()
-                .say(&EffectView { leaf, answer }.changes(&wording).join("\n"));
+            self.explain(&EffectView { leaf, answer }.changes(&wording).join("\n"));
             let warnings = answer.warnings.iter();
             warnings
                 .filter(|it| !it.is(Code::FewKeys) && !it.is(Code::NoReader))
@@ -192,24 +186,19 @@ impl SigningSession {
         }
         let options = &self.options;
         let is_script = options.yes && !self.keys.iter().any(SessionKey::is_locked);
-        let lacks_signers = signers.names.len() < signers.needed && !answer.recorded;
+        let needed = signers.needed;
+        let lacks_signers = signers.names.len() < needed && !answer.recorded;
         if !is_script && !options.dry_run && options.sign_only.is_none() {
             if let Some(refusal) = answer.warnings.iter().find(|it| it.is(Code::Refused)) {
                 return Err(warnings::failure(refusal, wording));
             }
             if lacks_signers {
-                let what = format!(
-                    "{} people must sign this, so nothing was signed",
-                    signers.needed
-                );
+                let what = format!("{needed} people must sign this, so nothing was signed");
                 return Err(Failure::new(Exit::Refused, what).advise(SIGN_TOGETHER));
             }
         }
         if lacks_signers && options.sign_only.is_none() {
-            warn(&format!(
-                "{} people must sign this; {SIGN_TOGETHER}",
-                signers.needed
-            ));
+            warn(&format!("{needed} people must sign this; {SIGN_TOGETHER}"));
         }
         for warning in &answer.warnings {
             warnings::print(warning, wording);
@@ -248,18 +237,15 @@ impl SigningSession {
             return result;
         }
         if matches!(leaf, Leaf::Amend(_)) {
-            result.words = format!(
-                "{}\n{}",
-                result.words,
-                amended::update_bundle(self, &result)
-            );
+            let advice = amended::update_bundle(self, &result);
+            result.add_line(&advice);
         }
         if let Some(advice) = amended::advice_on_sheets(leaf) {
-            result.words = format!("{}\n{advice}", result.words);
+            result.add_line(&advice);
         }
         if let Some(answer) = &self.effect_of(leaf).await {
             let effect = EffectView { leaf, answer };
-            result.words = format!("{}\n{}", result.words, effect.state().join("\n"));
+            result.add_line(&effect.state().join("\n"));
             result.facts = result
                 .facts
                 .with("night", &answer.before)
@@ -282,13 +268,10 @@ impl SigningSession {
             for note in named {
                 send::save(&self.outbox, note)?;
             }
-            result.words = format!("{}\n{count} acts by name wait there too.", result.words);
+            result.add_line(&format!("{count} acts by name wait there too."));
             return Ok(result);
         }
-        let quiet = Output {
-            quiet: true,
-            ..self.output
-        };
+        let quiet = self.output.with_quiet(true);
         self.output.say(&format!("sending {count} acts by name"));
         let sends = stream::iter(named).map(|note| self.send_with_output(quiet, note));
         let mut outcomes = sends.buffered(MAX_IN_FLIGHT);
@@ -302,10 +285,7 @@ impl SigningSession {
                 result.exit = outcome.exit;
             }
         }
-        result.words = format!(
-            "{}\n  by name  {recorded} of {count} recorded",
-            result.words
-        );
+        result.add_line(&format!("  by name  {recorded} of {count} recorded"));
         result.facts = result.facts.with("by_name", recorded);
         Ok(result)
     }

@@ -59,10 +59,7 @@ pub(crate) async fn find(
     let worksheet = figures.and_then(|(leaf, _)| leaf.worksheet());
     let worksheet = worksheet
         .ok_or_else(|| inconsistent_node("the leaf that should have the figures has none"))?;
-    let open = trace
-        .findings
-        .iter()
-        .filter(|finding| finding.state == "open");
+    let open = trace.findings.iter().filter(|it| it.state == "open");
     Ok(Some(CurrentReport {
         leaf_index: head.leaf_index,
         hash,
@@ -96,9 +93,8 @@ pub(crate) const SETTLED_WARNING: &str = "this precinct's figures were confirmed
 
 /// Whether a node says that a report for this unit would wait for reviewers.
 pub(crate) async fn is_settled(connections: &Connections, id: &UnitId) -> bool {
-    fetch_trace(connections, id, true)
-        .await
-        .is_ok_and(|it| it.settled)
+    let trace = fetch_trace(connections, id, true).await;
+    trace.is_ok_and(|it| it.settled)
 }
 
 async fn fetch_trace(
@@ -163,22 +159,19 @@ pub(crate) async fn fetch_entry(connections: &Connections, index: u64) -> Outcom
         from: index,
         limit: 1,
     };
-    let page = connections
-        .any(|channel| async move {
-            v1::transparency_client::TransparencyClient::new(channel)
-                .get_entries(connections.request(request))
-                .await
-        })
+    let answer = connections.any(|channel| async move {
+        v1::transparency_client::TransparencyClient::new(channel)
+            .get_entries(connections.request(request))
+            .await
+    });
+    let page = answer
         .await
         .map_err(|error| trust::no_answer("fetch a leaf of the log", &error))?;
-    page.entries
-        .first()
-        .filter(|_| page.from == index)
-        .map(|entry| entry.to_vec())
-        .ok_or_else(|| {
-            Failure::usage(format!("there is no leaf {index} in the log"))
-                .advise("`tally log archive DIR` fetches all leaves")
-        })
+    let entry = page.entries.first().filter(|_| page.from == index);
+    entry.map(|entry| entry.to_vec()).ok_or_else(|| {
+        Failure::usage(format!("there is no leaf {index} in the log"))
+            .advise("`tally log archive DIR` fetches all leaves")
+    })
 }
 
 impl CurrentReport {
@@ -205,11 +198,8 @@ impl CurrentReport {
         )];
         lines.extend(describe::columns(rules, &self.worksheet));
         for other in &self.other_records {
-            let leaf = format!(
-                "leaf {}, {}",
-                other.leaf_index,
-                describe::other_record_text(&other.standing)
-            );
+            let relation = describe::other_record_text(&other.standing);
+            let leaf = format!("leaf {}, {relation}", other.leaf_index);
             lines.push(row("also recorded", leaf));
         }
         let wording = Wording::from_rules(rules);

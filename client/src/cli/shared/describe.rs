@@ -11,7 +11,7 @@ use caucus::{
 use merkle::LeafHash;
 use receipt::leaf::{
     Amendment, Answered, Attest, AttestedFigures, Channel, ClaimedCell, CountAgain, Decision,
-    Dispute, Earlier, Enrol, Evidence, Figures, Place, Review, Revoke, Scope, Submission,
+    Dispute, Earlier, Enrol, Figures, Place, Review, Revoke, Scope, Submission,
 };
 use receipt::{Election, Leaf, ShortCode};
 
@@ -22,10 +22,7 @@ const NAME_WIDTH: usize = 17;
 
 /// A precinct's state as a node sends it, in words for people. A state of a later release keeps its name.
 pub(crate) fn state_text(code: &str) -> &str {
-    match Standing::parse(code) {
-        Some(standing) => standing.in_words(),
-        None => code,
-    }
+    Standing::parse(code).map_or(code, |it| it.in_words())
 }
 
 /// What a leaf beside the current report is, in words for people. A state of a later release keeps its name.
@@ -62,9 +59,8 @@ pub(crate) fn leaf_lines(leaf: &Leaf, election: &Election, wording: &Wording) ->
     let mut lines = describer.act(leaf);
     // The reason of a certification is not a person's text. It names the totals, which have their own line.
     let is_certification = matches!(leaf, Leaf::Close(close) if close.certified().is_some());
-    if let Some(reason) = leaf
-        .reason()
-        .filter(|_| wording.is_json() || !is_certification)
+    if let Some(reason) = leaf.reason()
+        && (wording.is_json() || !is_certification)
     {
         lines.push(row("reason", reason.as_str()));
     }
@@ -100,13 +96,11 @@ pub(crate) fn columns(rules: &Rules, worksheet: &Worksheet) -> Vec<String> {
 pub(crate) fn cell(rules: &Rules, cell: &Cell, wording: &Wording) -> String {
     let column = rules.form().column(cell.column);
     let column = column.map_or(cell.column.as_str(), |column| &column.name);
-    let row_name = |row| {
-        rules
-            .row_name(row)
-            .filter(|_| rules.has_contests() || !wording.is_json())
-    };
+    let uses_names = rules.has_contests() || !wording.is_json();
     match &cell.group {
-        Some(row) if let Some(name) = row_name(row) => format!("{name}, {column}"),
+        Some(row) if uses_names && let Some(name) = rules.row_name(row) => {
+            format!("{name}, {column}")
+        }
         Some(group) => format!("{group} {column}"),
         None => column.to_owned(),
     }
@@ -178,15 +172,10 @@ fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording)
         row(&column.name, number.unwrap_or_default())
     };
     let (full_sheet, form) = (&figures.worksheet, rules.form());
-    let mut lines: Vec<String> = form
-        .room()
-        .iter()
-        .map(|it| total_row(full_sheet, it))
-        .collect();
-    for (contest_rules, sheet) in rules
-        .parts()
-        .filter_map(|it| Some((it, full_sheet.part(it)?)))
-    {
+    let room_rows = form.room().iter().map(|it| total_row(full_sheet, it));
+    let mut lines: Vec<String> = room_rows.collect();
+    let contests = rules.parts();
+    for (contest_rules, sheet) in contests.filter_map(|it| Some((it, full_sheet.part(it)?))) {
         lines.extend(contest_rules.contest().map(|contest| contest.name.clone()));
         lines.extend(form.columns().iter().map(|column| {
             let cells = sheet.column(column.id).iter();
@@ -201,20 +190,13 @@ fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording)
             let separator = wording.pick(", ", "  ");
             row(&column.name, cells.collect::<Vec<_>>().join(separator))
         }));
-        lines.extend(
-            contest_rules
-                .own_numbers()
-                .iter()
-                .filter(|_| rules.has_contests())
-                .map(|column| total_row(&sheet, column)),
-        );
+        if rules.has_contests() {
+            let columns = contest_rules.own_numbers().iter();
+            lines.extend(columns.map(|column| total_row(&sheet, column)));
+        }
     }
-    lines.extend(
-        full_sheet
-            .ties
-            .iter()
-            .map(|tie| row("chance", game_text(tie, wording))),
-    );
+    let ties = full_sheet.ties.iter();
+    lines.extend(ties.map(|tie| row("chance", game_text(tie, wording))));
     lines
 }
 
@@ -292,9 +274,7 @@ impl Describer<'_> {
         };
         let title = self.wording.pick("Second entry", "Second record");
         let heading = format!("{title} of {}, {source}", self.unit(&attest.unit));
-        std::iter::once(heading)
-            .chain(sheet_lines(self.rules(), &attest.figures, self.wording))
-            .collect()
+        self.with_sheet(vec![heading], &attest.figures)
     }
 
     fn dispute(&self, dispute: &Dispute) -> Vec<String> {
@@ -354,35 +334,22 @@ impl Describer<'_> {
         let corrects = submission.supersedes.as_ref();
         lines.extend(corrects.map(|leaf| row("in place of", leaf_code(leaf))));
         let voucher = submission.voucher.as_ref();
-        lines.extend(voucher.map(|code| {
-            row(
-                self.wording.pick("telephone code", "voucher"),
-                code.to_string(),
-            )
-        }));
-        lines.extend(sheet_lines(
-            self.rules(),
-            &submission.figures.attested(),
-            self.wording,
-        ));
-        lines
+        let label = self.wording.pick("telephone code", "voucher");
+        lines.extend(voucher.map(|code| row(label, code.to_string())));
+        self.with_sheet(lines, &submission.figures.attested())
     }
 
     fn review(&self, review: &Review) -> Vec<String> {
         let unit = self.unit(&review.unit);
         let noun = self.wording.pick("precinct", "unit");
-        let mut lines = vec![
-            match &review.decision {
-                Decision::Accept => format!("Accept the current report of {unit}"),
-                Decision::Take(_) => format!("Take other figures for {unit}"),
-                Decision::Ask => format!("Ask the chair of {unit}; the {noun} stays under review"),
-                Decision::Hold => format!("Put {unit} under review"),
-            },
-            row(
-                self.wording.pick("current report", "stands"),
-                leaf_code(&review.of),
-            ),
-        ];
+        let heading = match &review.decision {
+            Decision::Accept => format!("Accept the current report of {unit}"),
+            Decision::Take(_) => format!("Take other figures for {unit}"),
+            Decision::Ask => format!("Ask the chair of {unit}; the {noun} stays under review"),
+            Decision::Hold => format!("Put {unit} under review"),
+        };
+        let report_label = self.wording.pick("current report", "stands");
+        let mut lines = vec![heading, row(report_label, leaf_code(&review.of))];
         if let Decision::Take(leaf) = &review.decision {
             lines.push(row("figures from", leaf_code(leaf)));
         }
@@ -390,21 +357,19 @@ impl Describer<'_> {
             Decision::Accept => "settles",
             Decision::Take(_) | Decision::Ask | Decision::Hold => "about",
         };
-        let codes = review
-            .findings
-            .iter()
-            .map(|code| match FindingCode::parse(code.as_str()) {
-                Some(finding) if !self.wording.is_json() => row(
-                    label,
-                    format!("{} [{finding}]", findings::sentence(finding)),
-                ),
+        for code in &review.findings {
+            let text = match FindingCode::parse(code.as_str()) {
+                Some(finding) if !self.wording.is_json() => {
+                    format!("{} [{finding}]", findings::sentence(finding))
+                }
                 Some(finding) => {
                     let text = caucus::Finding::new(finding, Vec::new(), String::new()).for_chair();
-                    row(label, format!("{}: {text}", code.as_str()))
+                    format!("{}: {text}", code.as_str())
                 }
-                None => row(label, code.as_str()),
-            });
-        lines.extend(codes);
+                None => code.as_str().to_owned(),
+            };
+            lines.push(row(label, text));
+        }
         lines
     }
 
@@ -417,13 +382,18 @@ impl Describer<'_> {
             Answered::No => "recorded beside the current figures",
         };
         let heading = format!("{kind} of {}: {adopt}", self.unit(&recount.unit));
-        std::iter::once(heading)
-            .chain(sheet_lines(
-                self.rules(),
-                &recount.figures.attested(),
-                self.wording,
-            ))
-            .collect()
+        self.with_sheet(vec![heading], &recount.figures.attested())
+    }
+
+    /// These lines, followed by a whole sheet with its evidence.
+    fn with_sheet(&self, mut lines: Vec<String>, figures: &AttestedFigures) -> Vec<String> {
+        lines.extend(attested_columns(self.rules(), figures, self.wording));
+        for file in &figures.evidence {
+            let (media_type, hash) = (file.media_type.as_str(), file.hash.to_hex());
+            let text = format!("{media_type}, {} bytes, sha256 {hash}", file.bytes);
+            lines.push(row("evidence", text));
+        }
+        lines
     }
 
     fn amendment(&self, amendment: &Amendment) -> String {
@@ -481,22 +451,4 @@ fn revocation(revoke: &Revoke, wording: &Wording) -> Vec<String> {
         row("key", revoke.key.to_string()),
         row("earlier acts", validity),
     ]
-}
-
-/// A whole sheet with its evidence.
-fn sheet_lines(rules: &Rules, figures: &AttestedFigures, wording: &Wording) -> Vec<String> {
-    let mut lines = attested_columns(rules, figures, wording);
-    let file = |evidence: &Evidence| {
-        row(
-            "evidence",
-            format!(
-                "{}, {} bytes, sha256 {}",
-                evidence.media_type.as_str(),
-                evidence.bytes,
-                evidence.hash.to_hex()
-            ),
-        )
-    };
-    lines.extend(figures.evidence.iter().map(file));
-    lines
 }

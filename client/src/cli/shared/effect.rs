@@ -106,10 +106,8 @@ impl EffectView<'_> {
         };
         let mut rows = night_changes(before, after, wording);
         if gate(self.leaf).is_some() && before.published == after.published {
-            rows.push(row(
-                "published",
-                format!("stays at {}", published_text(after)),
-            ));
+            let text = format!("stays at {}", published_text(after));
+            rows.push(row("published", text));
         }
         rows.extend(self.unit_rows());
         rows.extend(answer.totals.iter().map(total_row));
@@ -117,11 +115,9 @@ impl EffectView<'_> {
         rows.extend(changed.map(|lead| lead_row(lead, wording)));
         rows.extend(answer.summaries.iter().filter_map(headline_row));
         if gate(self.leaf).is_some() && !answer.leads.is_empty() && after.under_review > 0 {
-            let units = format!("{} of all precincts", after.under_review);
-            rows.push(row(
-                "under review",
-                units + "; if published, they count above",
-            ));
+            let units = after.under_review;
+            let text = format!("{units} of all precincts; if published, they count above");
+            rows.push(row("under review", text));
         }
         if rows.is_empty() {
             rows.push(row("results", "no figure changes"));
@@ -159,14 +155,11 @@ impl EffectView<'_> {
 
     fn unit_rows(&self) -> Vec<String> {
         let units = &self.answer.units;
-        let mut rows: Vec<String> = units
-            .iter()
-            .map(|it| row("precinct", unit_change(it)))
-            .collect();
+        let rows = units.iter().map(|it| row("precinct", unit_change(it)));
         let row_count = u64::try_from(units.len()).unwrap_or(u64::MAX);
         let unlisted = self.answer.unit_count.saturating_sub(row_count);
-        rows.extend((unlisted > 0).then(|| row("", format!("and {unlisted} more precincts"))));
-        rows
+        let remainder = (unlisted > 0).then(|| row("", format!("and {unlisted} more precincts")));
+        rows.chain(remainder).collect()
     }
 }
 
@@ -179,10 +172,8 @@ fn total_row(total: &v1::TotalEffect) -> String {
         (before, after) if before == after => String::new(),
         (before, after) => format!("; national delegates {after} instead of {before}"),
     };
-    row(
-        "total",
-        format!("{name} {after} instead of {before}{national}"),
-    )
+    let text = format!("{name} {after} instead of {before}{national}");
+    row("total", text)
 }
 
 fn headline_row(summary: &v1::Summary) -> Option<String> {
@@ -226,10 +217,8 @@ fn night_changes(before: &NightState, after: &NightState, wording: &Wording) -> 
         rows.push(row("night", change_text(old, new)));
     }
     if before.embargoed != after.embargoed {
-        rows.push(row(
-            "embargo",
-            change_text(embargo_text(before), embargo_text(after)),
-        ));
+        let change = change_text(embargo_text(before), embargo_text(after));
+        rows.push(row("embargo", change));
     }
     for (role, new) in &after.keys {
         let old = before.keys.get(role).filter(|old| *old != new);
@@ -239,10 +228,8 @@ fn night_changes(before: &NightState, after: &NightState, wording: &Wording) -> 
 }
 
 fn published_text(night: &NightState) -> String {
-    format!(
-        "{} of {} reported precincts",
-        night.published, night.reported
-    )
+    let (published, reported) = (night.published, night.reported);
+    format!("{published} of {reported} reported precincts")
 }
 
 const fn embargo_text(night: &NightState) -> &'static str {

@@ -9,10 +9,8 @@ use super::{Failure, Outcome, files};
 
 /// Hashes files and removes duplicates, in the order in which notes list them.
 pub(crate) fn from_files(paths: &[PathBuf]) -> Outcome<Vec<Evidence>> {
-    let mut evidence = paths
-        .iter()
-        .map(|path| from_file(path))
-        .collect::<Outcome<Vec<_>>>()?;
+    let evidence = paths.iter().map(|path| from_file(path));
+    let mut evidence = evidence.collect::<Outcome<Vec<_>>>()?;
     evidence.sort_by_cached_key(|item| note::b64::encode_hash(&item.hash));
     evidence.dedup_by_key(|item| item.hash);
     if evidence.len() > MAX_EVIDENCE {
@@ -24,11 +22,8 @@ pub(crate) fn from_files(paths: &[PathBuf]) -> Outcome<Vec<Evidence>> {
 
 fn from_file(file: &Path) -> Outcome<Evidence> {
     let bytes = files::read(file)?;
-    let extension = file
-        .extension()
-        .and_then(|text| text.to_str())
-        .unwrap_or_default();
-    let media_type = match extension.to_ascii_lowercase().as_str() {
+    let extension = file.extension().and_then(|text| text.to_str());
+    let media_type = match extension.unwrap_or_default().to_ascii_lowercase().as_str() {
         "jpg" | "jpeg" => "image/jpeg",
         "png" => "image/png",
         "heic" => "image/heic",

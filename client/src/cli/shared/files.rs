@@ -45,11 +45,9 @@ pub(crate) fn hash(path: &Path) -> Outcome<String> {
 
 /// Reads a public key.
 pub(crate) fn read_verifier(file: &Path) -> Outcome<VerifierKey> {
+    let what = format!("`{}` is not a public key", file.display());
     VerifierKey::parse(read_text(file)?.trim())
-        .or_fail(
-            Exit::Usage,
-            format!("`{}` is not a public key", file.display()),
-        )
+        .or_fail(Exit::Usage, what)
         .advise("`tally key show FILE` prints the public half of a secret key")
 }
 

@@ -39,11 +39,10 @@ pub(crate) fn describe(finding: &v1::Finding, wording: &Wording) -> String {
 
 /// As [`describe`], for a finding of which only the code is known.
 pub(crate) fn describe_code(code: &str) -> String {
-    let known = FindingCode::parse(code);
-    known.map_or_else(
-        || code.to_owned(),
-        |it| format!("{} [{code}]", sentence(it)),
-    )
+    match FindingCode::parse(code) {
+        Some(known) => format!("{} [{code}]", sentence(known)),
+        None => code.to_owned(),
+    }
 }
 
 /// What a code means, without the advice for the chair.
@@ -106,19 +105,11 @@ fn differences(finding: &v1::Finding, other_label: &str, wording: &Wording) -> S
         return wording.with_names(details(finding));
     }
     let line = |it: &v1::CellPair| {
-        format!(
-            "{}: report {}, {other_label} {}",
-            cell_name(it, wording),
-            it.before,
-            it.after
-        )
+        let cell = cell_name(it, wording);
+        format!("{cell}: report {}, {other_label} {}", it.before, it.after)
     };
-    finding
-        .differences
-        .iter()
-        .map(line)
-        .collect::<Vec<_>>()
-        .join("; ")
+    let lines: Vec<String> = finding.differences.iter().map(line).collect();
+    lines.join("; ")
 }
 
 #[cfg(test)]

@@ -67,12 +67,10 @@ pub(crate) fn signer(output: Output, election: &Election, short_name: &str) -> O
     // A key that was enrolled on the night is not in the bundle, so its card must confirm the key
     // id.
     if !output.can_ask() {
+        let id = key.verifier().id();
         return Err(
             Failure::usage(format!("this is not the listed key of {name}"))
-                .why(format!(
-                    "what was typed has the key id {}",
-                    key.verifier().id()
-                ))
+                .why(format!("what was typed has the key id {id}"))
                 .advise(
                     "compare the name and every group with the card; if the card was made on \
                      the night, scan its code, or use `tally key from-card` with --key-id",
@@ -104,11 +102,9 @@ fn full_name(election: &Election, short_name: &str) -> Outcome<KeyName> {
         (false, true) => format!("{prefix}{short_name}"),
         (false, false) => format!("{prefix}{short_name}/a"),
     };
+    let what = format!("`{short_name}` is not the name of a card");
     KeyName::parse(&name)
-        .or_fail(
-            Exit::Usage,
-            format!("`{short_name}` is not the name of a card"),
-        )
+        .or_fail(Exit::Usage, what)
         .advise("give the name on the card, or only the unit for the chair's card")
 }
 
@@ -153,14 +149,15 @@ fn ask_chunks(echo: bool) -> Outcome<String> {
     Ok(chunks.join(" "))
 }
 
+/// Parses the id of a key.
+pub(crate) fn parse_id(text: &str) -> Result<KeyId, &'static str> {
+    KeyId::parse(text).ok_or("a key id is 8 of 0-9 and a-f")
+}
+
 fn ask_id() -> Outcome<KeyId> {
     let text = dialoguer::Input::<String>::new()
         .with_prompt("this key is not in the bundle; the key id on the card")
-        .validate_with(|text: &String| {
-            KeyId::parse(text.trim())
-                .map(|_| ())
-                .ok_or("a key id is 8 of 0-9 and a-f")
-        })
+        .validate_with(|text: &String| parse_id(text.trim()).map(drop))
         .interact_text()?;
     KeyId::parse(text.trim()).ok_or_else(|| Failure::usage("this is not a key id"))
 }

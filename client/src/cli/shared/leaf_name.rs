@@ -44,7 +44,8 @@ pub(crate) fn leaf_name(text: &str) -> Result<LeafName, String> {
     Ok(LeafName::Receipt(PathBuf::from(text)))
 }
 
-fn parse_hash(text: &str) -> Option<Hash> {
+/// Parses a hash in base64 or in hexadecimal digits.
+pub(crate) fn parse_hash(text: &str) -> Option<Hash> {
     note::b64::decode_hash(text).or_else(|| Hash::from_hex(text))
 }
 
@@ -80,14 +81,10 @@ impl FoundLeaf {
 }
 
 fn from_receipt(file: &std::path::Path, election: &Election) -> Outcome<FoundLeaf> {
+    let name = file.display();
+    let what = format!("`{name}` is neither a leaf's number, its hash nor a receipt");
     let unverified = UnverifiedReceipt::parse(&as_written(&files::read(file)?))
-        .or_fail(
-            Exit::Usage,
-            format!(
-                "`{}` is neither a leaf's number, its hash nor a receipt",
-                file.display()
-            ),
-        )
+        .or_fail(Exit::Usage, what)
         .advise("`tally outbox list` lists the leaves of the reports in this outbox")?;
     trust::require_known_kind(&unverified, election)?;
     let receipt =
@@ -113,17 +110,16 @@ pub(crate) async fn fetch_receipt(
 ) -> Outcome<FoundReceipt> {
     use v1::get_receipt_response::Result as Answer;
     let answer = connections.receipt(leaf, level).await;
-    Ok(
-        match answer.map_err(|error| trust::no_answer("fetch the receipt", &error))? {
-            Answer::Receipt(bytes) => {
-                let receipt = UnverifiedReceipt::parse(&bytes)
-                    .or_fail(Exit::Invalid, "a node sent an invalid receipt")?;
-                FoundReceipt::Receipt(receipt)
-            }
-            Answer::Pending(pending) => FoundReceipt::Pending(pending.leaf_index),
-            Answer::Unknown(_) => FoundReceipt::Unknown,
-        },
-    )
+    let answer = answer.map_err(|error| trust::no_answer("fetch the receipt", &error))?;
+    Ok(match answer {
+        Answer::Receipt(bytes) => {
+            let receipt = UnverifiedReceipt::parse(&bytes)
+                .or_fail(Exit::Invalid, "a node sent an invalid receipt")?;
+            FoundReceipt::Receipt(receipt)
+        }
+        Answer::Pending(pending) => FoundReceipt::Pending(pending.leaf_index),
+        Answer::Unknown(_) => FoundReceipt::Unknown,
+    })
 }
 
 /// The request for a leaf by its hash.

@@ -7,9 +7,7 @@ pub(crate) use lists::names::{fault, print_fault, roster, rules};
 pub(crate) fn warn_of_unprintable(roster: &Roster) {
     let units = roster.units().map(|unit| unit.name.as_str());
     let counties = roster.counties().map(|county| county.name.as_str());
-    let mut names = units
-        .chain(counties)
-        .filter(|name| !name.is_ascii() && !pdf::unprintable(name).is_empty());
+    let mut names = units.chain(counties).filter(|name| is_unprintable(name));
     if let Some(first) = names.next() {
         super::warn(&format!(
             "the printed font lacks letters of {}, such as `{first}`: cards leave these names out, and sheets show `?` and the \
@@ -19,20 +17,17 @@ pub(crate) fn warn_of_unprintable(roster: &Roster) {
     }
 }
 
+fn is_unprintable(name: &str) -> bool {
+    !name.is_ascii() && !pdf::unprintable(name).is_empty()
+}
+
 /// Warns of the names in these rules that printed papers cannot show.
 pub(crate) fn warn_of_missing_letters(rules: &Rules) {
-    let groups = rules
-        .parts()
-        .flat_map(Rules::groups)
-        .map(|it| it.name.as_str());
-    let contests = rules
-        .parts()
-        .filter_map(Rules::contest)
-        .map(|it| it.name.as_str());
-    let names = contests
-        .chain(groups)
-        .filter(|name| !name.is_ascii() && !pdf::unprintable(name).is_empty());
-    let names: Vec<&str> = names.collect();
+    let groups = rules.parts().flat_map(Rules::groups);
+    let contests = rules.parts().filter_map(Rules::contest);
+    let names = contests.map(|it| it.name.as_str());
+    let names = names.chain(groups.map(|it| it.name.as_str()));
+    let names: Vec<&str> = names.filter(|name| is_unprintable(name)).collect();
     if !names.is_empty() {
         super::warn(&format!(
             "the printed font lacks letters of `{}`: screens show them, but sheets show `?` and the id, and the statement \

@@ -65,6 +65,11 @@ impl Output {
         })
     }
 
+    /// The same output, with or without messages.
+    pub(crate) const fn with_quiet(self, quiet: bool) -> Output {
+        Output { quiet, ..self }
+    }
+
     /// Prints a message about progress to standard error.
     pub(crate) fn say(self, text: &str) {
         if !self.quiet && !self.json {

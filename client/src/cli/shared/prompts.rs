@@ -225,10 +225,7 @@ fn ask_game(
     });
     let methods = methods.chain(["it was not played, or the result is unknown"]);
     let methods: Vec<String> = methods.map(str::to_owned).collect();
-    let Some(by) = chances
-        .get(questions.choose("how it was settled", &methods)?)
-        .copied()
-    else {
+    let Some(&by) = chances.get(questions.choose("how it was settled", &methods)?) else {
         return Ok(None);
     };
     let name = |group| describe::group(rules, group);
@@ -255,10 +252,8 @@ pub(crate) fn ask_attested(
     unit: &Unit,
     rules: &Rules,
 ) -> Outcome<AttestedSheet> {
-    questions.say(&format!(
-        "{} ({}); - where a cell cannot be read",
-        unit.name, unit.id
-    ));
+    let Unit { id, name, .. } = unit;
+    questions.say(&format!("{name} ({id}); - where a cell cannot be read"));
     let mut sheet = AttestedSheet {
         unit: unit.id.to_string(),
         ..AttestedSheet::default()

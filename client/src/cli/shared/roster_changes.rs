@@ -2,15 +2,12 @@
 
 use caucus::{EditSubject, Kind, Roster, Unit};
 use receipt::Leaf;
-use receipt::leaf::{Amendment, RosterChange};
+use receipt::leaf::Amendment;
 
 /// The units that meet after these leaves, with their sizes after mergers. Added units come last.
 pub(crate) fn meeting_units(roster: &Roster, leaves: &[Leaf]) -> Vec<Unit> {
-    let mut units: Vec<Unit> = roster
-        .units()
-        .cloned()
-        .chain(added_units(leaves.iter()))
-        .collect();
+    let mut units: Vec<Unit> = roster.units().cloned().collect();
+    units.extend(added_units(leaves.iter()));
     for leaf in leaves {
         let Leaf::Roster(change) = leaf else { continue };
         match &change.amendment {
@@ -50,10 +47,8 @@ pub(crate) fn added_units<'l>(leaves: impl Iterator<Item = &'l Leaf>) -> Vec<Uni
 }
 
 pub(crate) const fn added_unit(leaf: &Leaf) -> Option<&Unit> {
-    if let Leaf::Roster(RosterChange {
-        amendment: Amendment::Add(unit),
-        ..
-    }) = leaf
+    if let Leaf::Roster(change) = leaf
+        && let Amendment::Add(unit) = &change.amendment
     {
         return Some(unit);
     }

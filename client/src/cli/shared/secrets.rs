@@ -9,8 +9,7 @@ use client_core::random::{Random as _, SystemRandom};
 use keyfile::{ExposedSecret, KeyFile, Passphrase, Salting, SecretFile, SecretKey};
 use note::SignerKey;
 
-use super::output::{self};
-use super::{Advise, Exit, Failure, OrFail, Outcome, Output};
+use super::{Advise, Exit, Failure, OrFail, Outcome, Output, warn};
 
 /// The passphrases of encrypted keys.
 #[derive(Debug, Clone, Default, Args)]
@@ -193,10 +192,8 @@ pub(crate) fn read_text(path: &Path) -> Outcome<String> {
 }
 
 fn read_passphrase(path: &Path) -> Outcome<Passphrase> {
-    let passphrase = Passphrase::read(path).or_fail(
-        Exit::Usage,
-        format!("there is no passphrase in `{}`", path.display()),
-    )?;
+    let what = format!("there is no passphrase in `{}`", path.display());
+    let passphrase = Passphrase::read(path).or_fail(Exit::Usage, what)?;
     warn_if_exposed(path, passphrase.exposed());
     Ok(passphrase)
 }
@@ -210,7 +207,7 @@ fn warn_if_exposed(path: &Path, exposed: Option<&ExposedSecret>) {
     if let Some(exposed) = exposed
         && WARNING_COUNT.fetch_add(1, Ordering::Relaxed) < MAX_WARNINGS
     {
-        output::warn(&format!("`{}`: {exposed}", path.display()));
+        warn(&format!("`{}`: {exposed}", path.display()));
     }
 }
 
@@ -235,7 +232,7 @@ fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> Outcome<SecretKe
     for _ in 0..RETRIES {
         match attempt()? {
             Err(keyfile::Error::WrongPassphrase { .. } | keyfile::Error::BadPassphrase) => {
-                output::warn("wrong passphrase; type it again");
+                warn("wrong passphrase; type it again");
             }
             opened => return opened.map_err(|error| failure(path, &error)),
         }

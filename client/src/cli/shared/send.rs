@@ -67,6 +67,11 @@ impl SendResult {
         }
     }
 
+    /// Appends a line to the text for people.
+    pub(crate) fn add_line(&mut self, line: &str) {
+        self.words = format!("{}\n{line}", self.words);
+    }
+
     /// Prints the outcome.
     pub(crate) fn print(&self, output: Output) -> Outcome {
         output.result("tally.sent/v1", self, || self.words.clone())?;
@@ -104,12 +109,10 @@ pub(crate) fn save(outbox: &Outbox<Directory>, note: &SignedNote) -> Outcome<Ent
                 name = base_name.signed_anew(copies);
             }
             Err(error) => {
-                return Err(Failure::new(
-                    Exit::Failed,
-                    "the note could not be saved, so it was not sent",
-                )
-                .because(&error)
-                .advise("make room or give another folder with --outbox DIR, and try again"));
+                let what = "the note could not be saved, so it was not sent";
+                return Err(Failure::new(Exit::Failed, what)
+                    .because(&error)
+                    .advise("make room or give another folder with --outbox DIR, and try again"));
             }
         }
     }
@@ -139,32 +142,26 @@ pub(crate) async fn deliver(
     match client.submit_signed(note).await {
         Delivery::Receipted(receipted) => {
             // The receipt has been verified. The note is delivered once the receipt is saved.
-            outbox
-                .keep_receipt(name, &receipted.bytes)
-                .map_err(|error| outbox_failure(&error))?;
+            outbox.keep_receipt(name, &receipted.bytes)?;
             let rival_status = rival::fetch_status(&client, &receipted).await;
             let path = outbox.disk().path().join(format!("{name}.receipt"));
             let mut result = receipted_result(result, &path, &receipted, rival_status);
             if client.election().latest().rules().embargo().is_some()
                 && receipted.receipt.leaf().unit().is_some()
             {
-                result
-                    .words
-                    .extend(rival::compare_attestation(&client, receipted.receipt.leaf()).await);
+                let comparison =
+                    rival::compare_attestation(&client, receipted.receipt.leaf()).await;
+                result.words.extend(comparison);
                 let night = super::effect::fetch_night_state(connections).await;
                 if night.is_none_or(|night| night.embargoed) {
-                    result.words.push_str("\nThe receipt contains what you signed. Share it only once the embargo has ended.");
+                    result.add_line("The receipt contains what you signed. Share it only once the embargo has ended.");
                 }
             }
             Ok(result)
         }
         Delivery::Refused { refusal, node, .. } => {
-            outbox
-                .mark_refused(name, &refusal)
-                .map_err(|error| outbox_failure(&error))?;
-            let node = connections
-                .address(node)
-                .map_or("a node", NodeAddress::as_str);
+            outbox.mark_refused(name, &refusal)?;
+            let node = node_name(connections, node);
             let has_others = connections.addresses().count() > 1;
             Ok(refused_result(result, refusal, node, has_others))
         }
@@ -174,9 +171,7 @@ pub(crate) async fn deliver(
                     leaf_index: leaf.index.get(),
                     effect,
                 };
-                outbox
-                    .mark_recorded(name, &recorded)
-                    .map_err(|error| outbox_failure(&error))?;
+                outbox.mark_recorded(name, &recorded)?;
             }
             Ok(pending_result(result, &not_yet, connections))
         }
@@ -206,11 +201,7 @@ fn receipted_result(
     } else {
         ""
     };
-    let nodes: Vec<&str> = proof
-        .signers()
-        .iter()
-        .map(|signer| signer.id.as_str())
-        .collect();
+    let nodes: Vec<&str> = proof.signers().iter().map(|it| it.id.as_str()).collect();
     SendResult {
         words: format!(
             "{verdict}\n  leaf     {}\n  code     {}{paper_hint}\n  cosigned by {}\n  receipt  {}",
@@ -308,10 +299,7 @@ fn pending_result(result: SendResult, not_yet: &NotYet, connections: &Connection
         .with("attempts", not_yet.attempts);
     lines.push(result.words);
     for (node, error) in &not_yet.troubles {
-        let address = connections
-            .address(*node)
-            .map_or("a node", NodeAddress::as_str);
-        lines.push(format!("  {address}: {error}"));
+        lines.push(format!("  {}: {error}", node_name(connections, *node)));
     }
     lines.push("Try again with `tally outbox send`; sending twice is harmless.".to_owned());
     SendResult {
@@ -322,9 +310,18 @@ fn pending_result(result: SendResult, not_yet: &NotYet, connections: &Connection
     }
 }
 
+fn node_name(connections: &Connections, node: usize) -> &str {
+    let address = connections.address(node);
+    address.map_or("a node", NodeAddress::as_str)
+}
+
 /// The failure if the outbox could not save the answer after sending. The note itself is saved.
-pub(crate) fn outbox_failure(error: &client_core::outbox::Error) -> Failure {
-    Failure::new(Exit::Failed, "the answer could not be saved in the outbox")
-        .because(error)
-        .advise("the report itself is in the outbox; `tally outbox send` fetches the answer again")
+impl From<OutboxError> for Failure {
+    fn from(error: OutboxError) -> Failure {
+        Failure::new(Exit::Failed, "the answer could not be saved in the outbox")
+            .because(&error)
+            .advise(
+                "the report itself is in the outbox; `tally outbox send` fetches the answer again",
+            )
+    }
 }

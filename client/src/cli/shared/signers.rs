@@ -60,10 +60,7 @@ pub(crate) fn check(
             check_allowed(&required, leaf.unit(), &holder, line.name.as_str())?;
         }
     }
-    let mut signers: Vec<String> = signatures
-        .iter()
-        .map(|line| line.name.to_string())
-        .collect();
+    let mut signers: Vec<String> = signatures.iter().map(|it| it.name.to_string()).collect();
     for key in keys {
         let name = key.verifier().name().as_str();
         if signers.iter().any(|signer| signer == name) {

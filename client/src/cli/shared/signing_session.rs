@@ -92,10 +92,9 @@ pub(crate) struct SigningSession {
 impl Signers {
     /// If only one person signs here, writes to this file instead of sending, as --sign-only does.
     pub(crate) fn sign_only_if_alone(&mut self, file: &Path) {
-        if self.keys.len().saturating_add(self.cards.len()) == 1 && !self.options.dry_run {
-            self.options
-                .sign_only
-                .get_or_insert_with(|| file.to_owned());
+        let options = &mut self.options;
+        if self.keys.len().saturating_add(self.cards.len()) == 1 && !options.dry_run {
+            options.sign_only.get_or_insert_with(|| file.to_owned());
         }
     }
 
@@ -172,10 +171,8 @@ impl SigningSession {
         let Some(connections) = self.live_connections().filter(|_| may_need_key) else {
             return Ok(());
         };
-        if effect::fetch_night_state(connections)
-            .await
-            .is_some_and(|it| !it.embargoed)
-        {
+        let night = effect::fetch_night_state(connections).await;
+        if night.is_some_and(|it| !it.embargoed) {
             return Ok(());
         }
         self.output.say(
@@ -267,17 +264,19 @@ impl SigningSession {
     /// Describes a leaf in plain words. In a dry run the description is part of the result instead.
     pub(crate) fn print_leaf(&self, leaf: &Leaf) {
         if !self.options.dry_run {
-            self.prompt_output().say(&self.leaf_lines(leaf).join("\n"));
+            self.explain(&self.leaf_lines(leaf).join("\n"));
         }
     }
 
     /// The output for facts that a person needs to answer the question: `--quiet` does not hide them.
     pub(crate) fn prompt_output(&self) -> Output {
         let will_ask = !self.options.yes && self.output.can_ask();
-        Output {
-            quiet: self.output.quiet && !will_ask,
-            ..self.output
-        }
+        self.output.with_quiet(self.output.quiet && !will_ask)
+    }
+
+    /// Prints a text through [`Self::prompt_output`].
+    pub(crate) fn explain(&self, text: &str) {
+        self.prompt_output().say(text);
     }
 
     /// Continues only if the answer is yes, by flag or from a person.
@@ -345,7 +344,7 @@ impl SigningSession {
         let Some(connections) = &self.connections else {
             let mut result = SendResult::unsent(&self.outbox, &name, note);
             result.facts = result.facts.with("state", result.state).with("attempts", 0);
-            result.words.push_str("\nSend it with `tally outbox send`.");
+            result.add_line("Send it with `tally outbox send`.");
             return Ok(result);
         };
         output.say(&format!("saved as {name}; sending"));
@@ -354,12 +353,9 @@ impl SigningSession {
             send::deliver(&self.outbox, &client, &name, note, self.options.patience).await?;
         let refusal_code = result.refusal.as_ref().map(|refusal| refusal.code.as_str());
         if refusal_code == Some("too_few_signers") {
-            result.words = format!(
-                "{}\n  a second person must sign this note with\n  \
-                 `tally sign {} --key FILE`",
-                result.words,
-                shell::path(self.outbox.disk().path().join(format!("{name}.note")))
-            );
+            let file = shell::path(self.outbox.disk().path().join(format!("{name}.note")));
+            result.add_line("  a second person must sign this note with");
+            result.add_line(&format!("  `tally sign {file} --key FILE`"));
         }
         Ok(result)
     }

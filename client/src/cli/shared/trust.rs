@@ -59,24 +59,17 @@ pub(crate) fn open_at(
     folder: &Path,
     fingerprint: Option<Fingerprint>,
 ) -> Outcome<VerifiedElection> {
+    let name = folder.display();
     let bundle = bundle::read_folder(folder)
-        .or_fail(
-            Exit::Usage,
-            format!("cannot read the bundle in `{}`", folder.display()),
-        )
+        .or_fail(Exit::Usage, format!("cannot read the bundle in `{name}`"))
         .advise("`tally election bundle DIR` fetches one from a node")?;
     let pinned = fingerprint.map_or(PinSource::FromBundle, |_| PinSource::Given);
     let pin = fingerprint
         .or_else(|| bundle_fingerprint(&bundle))
-        .ok_or_else(|| {
-            let what = format!("there is no manifest in `{}`", folder.display());
-            Failure::usage(what)
-        })?;
+        .ok_or_else(|| Failure::usage(format!("there is no manifest in `{name}`")))?;
+    let what = format!("the bundle in `{name}` is not valid");
     let election = Election::open(&bundle, pin)
-        .or_fail(
-            Exit::Invalid,
-            format!("the bundle in `{}` is not valid", folder.display()),
-        )
+        .or_fail(Exit::Invalid, what)
         .advise("compare the fingerprint with the one published; fetch the bundle again")?;
     Ok(VerifiedElection {
         bundle,
@@ -140,12 +133,10 @@ pub(crate) async fn open_for_sending(
                 Err(no_answer("fetch the election bundle", &error))
             }
             (None, error @ (FetchError::Malformed | FetchError::Untrusted(_))) => {
-                Err(Failure::invalid("the nodes serve another election; nothing was sent",
-                )
-                .because(&error)
-                .advise(
-                    "check the addresses and the fingerprint; if both are right, tell headquarters",
-                ))
+                let what = "the nodes serve another election; nothing was sent";
+                let advice =
+                    "check the addresses and the fingerprint; if both are right, tell headquarters";
+                Err(Failure::invalid(what).because(&error).advise(advice))
             }
         },
     }
@@ -200,10 +191,7 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
     let connection::Error::AllFailed(errors) = error else {
         return Failure::new(Exit::NoAnswer, format!("cannot {action}")).because(error);
     };
-    if let Some(notice) = errors
-        .iter()
-        .find_map(|(_, node_error)| node_error.embargo())
-    {
+    if let Some(notice) = errors.iter().find_map(|(_, it)| it.embargo()) {
         return embargoed(action, notice);
     }
     let is_reachable = errors.iter().any(|(_, node_error)| match node_error {
@@ -223,9 +211,7 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
             "check the addresses (TALLY_NODES), the certificate (TALLY_CA) and the network",
         )
     };
-    let causes = errors
-        .iter()
-        .map(|(address, node_error)| format!("{address}: {node_error}"));
+    let causes = errors.iter().map(|(node, why)| format!("{node}: {why}"));
     Failure::new(Exit::NoAnswer, what)
         .why_each(causes)
         .advise(advice)
@@ -254,14 +240,12 @@ pub(crate) const UPDATE_ADVICE: &str =
 /// Fails if a receipt is for a leaf of a later release. Commands ask this before they call a receipt invalid.
 pub(crate) fn require_known_kind(receipt: &UnverifiedReceipt, election: &Election) -> Outcome<()> {
     match UnknownKind::of(receipt.entry(), election.id(), election.genesis()) {
-        Some(kind) if receipt.verify(election).needs_newer_program() => Err(Failure::new(
-            Exit::CannotVerify,
-            "the receipt cannot be verified",
-        )
-        .why(format!(
-            "its entry is of the kind `{kind}`, which this program does not know"
-        ))
-        .advise(UPDATE_ADVICE)),
+        Some(kind) if receipt.verify(election).needs_newer_program() => {
+            let failure = Failure::new(Exit::CannotVerify, "the receipt cannot be verified");
+            let why =
+                format!("its entry is of the kind `{kind}`, which this program does not know");
+            Err(failure.why(why).advise(UPDATE_ADVICE))
+        }
         Some(_) | None => Ok(()),
     }
 }

@@ -61,10 +61,8 @@ fn sentence(warning: &Warning, wording: &Wording) -> String {
     } else if warning.is(Code::UnderReviewFor) {
         let codes = warning.names.iter();
         let reasons: Vec<String> = codes.map(|it| findings::describe_code(it)).collect();
-        format!(
-            "the precinct is under review afterwards: {}",
-            reasons.join("; ")
-        )
+        let reasons = reasons.join("; ");
+        format!("the precinct is under review afterwards: {reasons}")
     } else if warning.time > 0 {
         format!("{text} ({})", wording.time(time))
     } else {

@@ -55,15 +55,10 @@ impl<'c> CountAudit<'c> {
         let NightCount { rules, roster, .. } = count;
         let sheets = state.sheets.iter();
         let sheets = sheets.filter_map(|(unit, sheet)| Some((roster.unit(unit)?, sheet)));
-        let results = Results::of(
-            Basis::Reported,
-            rules,
-            roster,
-            sheets
-                .clone()
-                .map(|(unit, sheet)| (unit, sheet, Standing::Received)),
-        )
-        .or_fail(Exit::Usage, "the totals of the count cannot be calculated")?;
+        let reports = sheets.clone();
+        let reports = reports.map(|(unit, sheet)| (unit, sheet, Standing::Received));
+        let results = Results::of(Basis::Reported, rules, roster, reports)
+            .or_fail(Exit::Usage, "the totals of the count cannot be calculated")?;
         let findings = sheets.flat_map(|(unit, sheet)| {
             let findings = findings(unit, rules, sheet).into_iter();
             findings.map(|finding| (&unit.id, finding))

@@ -45,8 +45,8 @@ pub(crate) struct Archive {
 impl Archive {
     pub(super) async fn run(self, output: Output) -> Outcome {
         let pin = source::pin(&self.remote.trust, &self.folder)?;
-        let addresses: Vec<String> = self.from.iter().cloned().collect();
-        let sources = source::sources(output, &addresses, &self.remote.network, &self.reader)?;
+        let addresses = self.from.as_slice();
+        let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
         let is_secret = self.reader.reads_secrets(&self.remote.network).await;
         if is_secret {
             files::restrict_folder(&self.folder)?;
@@ -80,15 +80,12 @@ impl Archive {
             "root": root.unwrap_or_default(),
         });
         output.result("tally.log-archived/v1", &value, || {
-            let page = page.as_ref().ok().filter(|()| !is_secret).map(|()| {
-                format!(
-                    "\n`{folder}/index.html` is the results page; put the folder on a web server"
-                )
-            });
-            format!(
-                "{leaves} leaves in `{folder}`, {new_leaves} of them new{}",
-                page.unwrap_or_default()
-            )
+            let summary = format!("{leaves} leaves in `{folder}`, {new_leaves} of them new");
+            if page.is_err() || is_secret {
+                return summary;
+            }
+            let advice = "put the folder on a web server";
+            format!("{summary}\n`{folder}/index.html` is the results page; {advice}")
         })
     }
 }

@@ -94,9 +94,7 @@ impl Monitor {
             for event in &events {
                 print_event(event, &mut last_events, output)?;
             }
-            let has_fork = events
-                .iter()
-                .any(|event| matches!(event, Event::Forked { .. }));
+            let has_fork = events.iter().any(|it| matches!(it, Event::Forked { .. }));
             if has_fork || self.once {
                 return Ok(exit_code(&events));
             }

@@ -207,10 +207,8 @@ fn write_tables<T: Tables>(
     if let Some(publication) = publication.transpose()?.flatten() {
         let supplement = export::Supplement::read(view)?;
         for table in [Download::Press, Download::Data(Format::CsvWide)] {
-            documents.write(
-                &format!("{prefix}{}.csv", table.as_str()),
-                &table.checked_with(&publication, &supplement)?,
-            )?;
+            let name = format!("{prefix}{}.csv", table.as_str());
+            documents.write(&name, &table.checked_with(&publication, &supplement)?)?;
         }
         if view.contest().is_none() || !prefix.is_empty() {
             let results = Download::Data(Format::Json).checked_with(&publication, &supplement)?;

@@ -26,12 +26,8 @@ pub(in crate::cli) async fn read(from: Option<&str>, network: &Network) -> Optio
     let name = match from {
         None => network.desks().ok()?.time_zone().await?,
         Some(address) if source::is_web(address) => {
-            from_web(
-                source::web_servers(&[address.to_owned()], network)
-                    .ok()?
-                    .first()?,
-            )
-            .await?
+            let servers = source::web_servers(&[address.to_owned()], network).ok()?;
+            from_web(servers.first()?).await?
         }
         Some(folder) => return from_folder(Path::new(folder)),
     };

@@ -1,6 +1,6 @@
 //! `tally log verify`: recomputes everything from the log's tiles and bundle.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use auditor::log::folder::{FileError, Folder};
 use auditor::log::packed;
@@ -221,29 +221,23 @@ pub(in crate::cli) fn election_of(folder: &Folder, trust: &Trust) -> Outcome<(Bu
 
 /// The failure for a log that is not valid or cannot be verified.
 pub(in crate::cli) fn verify_failure(path: &Path, error: &VerifyError) -> Failure {
-    let folder: PathBuf = path.to_owned();
-    let invalid_text = format!("the log in `{}` is not valid", folder.display());
-    let unverifiable_text = format!("the log in `{}` cannot be verified", folder.display());
+    let failure = |exit: Exit, verdict: &str| {
+        Failure::new(exit, format!("the log in `{}` {verdict}", path.display())).because(error)
+    };
+    let unverifiable = failure(Exit::CannotVerify, "cannot be verified");
     match error {
-        VerifyError::File(FileError::Unreadable { .. }) => {
-            Failure::new(Exit::CannotVerify, unverifiable_text).because(error)
+        VerifyError::File(FileError::Unreadable { .. }) => unverifiable,
+        VerifyError::NoCheckpoint => {
+            unverifiable.advise("there is one when a majority of the nodes has cosigned; try again")
         }
-        VerifyError::NoCheckpoint => Failure::new(Exit::CannotVerify, unverifiable_text)
-            .because(error)
-            .advise("there is one when a majority of the nodes has cosigned; try again"),
-        VerifyError::NewerBundle => Failure::new(Exit::CannotVerify, unverifiable_text)
-            .because(error)
-            .advise("`tally election bundle DIR` fetches the newest bundle"),
-        VerifyError::NewerProgram { .. } => Failure::new(Exit::CannotVerify, unverifiable_text)
-            .because(error)
-            .advise(trust::UPDATE_ADVICE),
+        VerifyError::NewerBundle => {
+            unverifiable.advise("`tally election bundle DIR` fetches the newest bundle")
+        }
+        VerifyError::NewerProgram { .. } => unverifiable.advise(trust::UPDATE_ADVICE),
         VerifyError::File(FileError::Wrong { .. })
         | VerifyError::Rules { .. }
-        | VerifyError::Bundle(_) => Failure::invalid(invalid_text)
-            .because(error)
+        | VerifyError::Bundle(_) => failure(Exit::Invalid, "is not valid")
             .advise("keep this log and your receipts; they prove what was changed"),
-        VerifyError::Fault(_) | VerifyError::Stopped => {
-            Failure::new(Exit::Failed, unverifiable_text).because(error)
-        }
+        VerifyError::Fault(_) | VerifyError::Stopped => failure(Exit::Failed, "cannot be verified"),
     }
 }

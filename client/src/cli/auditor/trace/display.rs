@@ -1,6 +1,6 @@
 //! A precinct's trace in words for people.
 
-use caucus::Slot;
+use caucus::{Roster, Slot};
 use ledger::{PaperState, UnitEvent};
 use note::UnixSeconds;
 use proto::v1;
@@ -38,11 +38,8 @@ impl TracedUnit {
             }),
             Some(self.receipt.to_text()),
         ];
-        sections
-            .into_iter()
-            .flatten()
-            .collect::<Vec<_>>()
-            .join("\n\n")
+        let sections: Vec<String> = sections.into_iter().flatten().collect();
+        sections.join("\n\n")
     }
 
     fn other_records(&self) -> Option<String> {
@@ -75,26 +72,19 @@ impl TracedUnit {
     }
 
     fn heading(&self, election: Option<&Election>) -> String {
-        let rehearsal = if self.wire.rehearsal {
-            "REHEARSAL "
-        } else {
-            ""
-        };
-        let area = match (self.wire.county.as_str(), self.wire.pool.as_str()) {
-            ("", pool) => format!("{} of pool {pool}", self.wire.kind),
+        let wire = &self.wire;
+        let rehearsal = if wire.rehearsal { "REHEARSAL " } else { "" };
+        let area = match (wire.county.as_str(), wire.pool.as_str()) {
+            ("", pool) => format!("{} of pool {pool}", wire.kind),
             (id, _) => {
-                let mut counties = election
-                    .iter()
-                    .flat_map(|it| it.latest().roster().counties());
+                let rosters = election.iter().map(|it| it.latest().roster());
+                let mut counties = rosters.flat_map(Roster::counties);
                 let county = counties.find(|it| it.id.as_str() == id);
-                format!(
-                    "{} of county {}",
-                    self.wire.kind,
-                    county.map_or(id, |it| &it.name)
-                )
+                let name = county.map_or(id, |it| &it.name);
+                format!("{} of county {name}", wire.kind)
             }
         };
-        let roster_note = if self.wire.open {
+        let roster_note = if wire.open {
             ""
         } else {
             "; no longer on the roster"
@@ -223,10 +213,8 @@ impl ReceiptState {
 
 fn finding_text(finding: &v1::Finding, wording: &Wording) -> String {
     let settlement = finding.settled_by.map(|leaf| format!(" by leaf {leaf}"));
-    let (settlement, text) = (
-        settlement.unwrap_or_default(),
-        findings::describe(finding, wording),
-    );
+    let settlement = settlement.unwrap_or_default();
+    let text = findings::describe(finding, wording);
     format!("{}{settlement}: {text}", finding.state)
 }
 
@@ -236,16 +224,8 @@ fn dispute_text(dispute: &v1::Dispute, wording: &Wording) -> String {
         None => claim.clone(),
     };
     let claims: Vec<String> = dispute.claims.iter().map(claim).collect();
-    let v1::Dispute {
-        leaf_index,
-        state,
-        reason,
-        ..
-    } = dispute;
-    format!(
-        "leaf {leaf_index} ({state}): {}; {reason}",
-        claims.join("; ")
-    )
+    let (leaf, state, reason) = (dispute.leaf_index, &dispute.state, &dispute.reason);
+    format!("leaf {leaf} ({state}): {}; {reason}", claims.join("; "))
 }
 
 fn recount_text(recount: &v1::CountedAgain, wording: &Wording) -> String {
@@ -256,13 +236,8 @@ fn recount_text(recount: &v1::CountedAgain, wording: &Wording) -> String {
     };
     let groups = recount.groups.iter().filter(|row| has_figures(row));
     let groups: Vec<String> = groups.map(|row| row_summary(row, wording)).collect();
-    let v1::CountedAgain {
-        kind, leaf_index, ..
-    } = recount;
-    format!(
-        "{kind} in leaf {leaf_index} ({effect}): {}",
-        groups.join(", ")
-    )
+    let (kind, leaf) = (&recount.kind, recount.leaf_index);
+    format!("{kind} in leaf {leaf} ({effect}): {}", groups.join(", "))
 }
 
 /// A note about the precinct `own_unit`, or about one with the same figures.

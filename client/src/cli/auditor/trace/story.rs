@@ -20,12 +20,8 @@ pub(super) fn lines(story: &v1::Story, wording: &Wording) -> Vec<String> {
         "changed" => Some("The current numbers are not the certified ones."),
         _ => None,
     };
-    story
-        .events
-        .iter()
-        .map(line)
-        .chain(closing_line.map(str::to_owned))
-        .collect()
+    let lines = story.events.iter().map(line);
+    lines.chain(closing_line.map(str::to_owned)).collect()
 }
 
 fn sentence(event: &v1::StoryEvent, wording: &Wording) -> String {
@@ -41,10 +37,8 @@ fn sentence(event: &v1::StoryEvent, wording: &Wording) -> String {
     let is_sheet = ["paper", "photo"].contains(&event.by.as_str());
     let name = |cell| findings::cell_name(cell, wording);
     let names = event.cells.iter().map(name).collect::<Vec<_>>().join("; ");
-    let changes = event
-        .cells
-        .iter()
-        .map(|it| format!("{} from {} to {}", name(it), it.before, it.after));
+    let cells = event.cells.iter();
+    let changes = cells.map(|it| format!("{} from {} to {}", name(it), it.before, it.after));
     let changes = changes.collect::<Vec<_>>().join("; ");
     let action = match event.kind.as_str() {
         "reported" => "sent the report",

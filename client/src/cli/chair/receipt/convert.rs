@@ -69,9 +69,8 @@ impl Convert {
     fn read_receipt(&self) -> Outcome<UnverifiedReceipt> {
         match (super::read_any_form(&self.file)?, &self.note) {
             (Handed::Whole(receipt), _) => Ok(receipt),
-            (Handed::Compact(_), None) => Err(Failure::usage("a QR code has only the hash of its report",
-            )
-            .advise("give the signed report with --note FILE; the outbox has every report that was sent")),
+            (Handed::Compact(_), None) => Err(Failure::usage("a QR code has only the hash of its report")
+                .advise("give the signed report with --note FILE; the outbox has every report that was sent")),
             (Handed::Compact(compact), Some(note)) => {
                 let opened = trust::open_folder(&self.trust)?;
                 compact

@@ -63,12 +63,9 @@ impl Current {
         let unverified = super::read_full(&self.file)?;
         let (_, receipt) = super::require_valid(&self.file, &unverified, &opened.election)?;
         let unit = receipt.leaf().unit().ok_or_else(|| {
-            Failure::usage(format!(
-                    "the {} of this receipt does not belong to a unit",
-                    receipt.leaf().kind()
-                ),
-            )
-            .advise("give the receipt of an act for a unit; the page /check says whether a certification is current")
+            let kind = receipt.leaf().kind();
+            Failure::usage(format!("the {kind} of this receipt does not belong to a unit"))
+                .advise("give the receipt of an act for a unit; the page /check says whether a certification is current")
         })?;
         let connections = self.reader.connect(output, &self.remote.network)?;
         // Only the newest bundle says which leaves a recovered log lacks.
@@ -124,13 +121,11 @@ async fn find_leaf_index(
         let errors = answers.iter();
         let errors =
             errors.filter_map(|(node, it)| Some(format!("{node}: {}", it.as_ref().err()?)));
-        Failure::new(
-            Exit::NoAnswer,
-            "could not check whether the log still has this report",
-        )
-        .why("no majority of the nodes gives one answer")
-        .why_each(errors)
-        .advise("the receipt is valid: keep it, and try again in a moment")
+        let what = "could not check whether the log still has this report";
+        Failure::new(Exit::NoAnswer, what)
+            .why("no majority of the nodes gives one answer")
+            .why_each(errors)
+            .advise("the receipt is valid: keep it, and try again in a moment")
     })
 }
 
@@ -144,13 +139,11 @@ impl CurrentReportAnswer {
                 self.leaf_index
             );
         };
+        let old_index = self.old_index_text();
         let status = match (self.stands, self.head_leaf_index, self.head_seq) {
             (true, Some(head), _) => {
                 let state = describe::state_text(self.standing.as_deref().unwrap_or("received"));
-                return format!(
-                    "CURRENT: leaf {head} counts for {unit}; it is {state}{}",
-                    self.old_index_text()
-                );
+                return format!("CURRENT: leaf {head} counts for {unit}; it is {state}{old_index}");
             }
             (_, Some(head), Some(seq)) => {
                 let verdict = if self.is_report {
@@ -162,15 +155,9 @@ impl CurrentReportAnswer {
             }
             (_, _, _) => format!("NO REPORT counts for {unit} now"),
         };
-        let relation = self
-            .beside
-            .as_deref()
-            .map(|relation| format!(" ({relation})"));
+        let relation = self.beside.as_ref().map(|it| format!(" ({it})"));
         let relation = relation.unwrap_or_default();
-        format!(
-            "{status}; leaf {index} stays recorded{relation}{}",
-            self.old_index_text()
-        )
+        format!("{status}; leaf {index} stays recorded{relation}{old_index}")
     }
 
     /// The leaf's number in the lost log, if it differs.

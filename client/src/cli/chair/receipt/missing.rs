@@ -53,12 +53,8 @@ impl MissingSignatures {
         // Signatures only count together if they are on the same checkpoint. Take the one with the
         // most.
         let largest_set = signers.into_values().max_by_key(BTreeSet::len);
-        let missing =
-            MissingSignatures::new(version.manifest(), level, &largest_set.unwrap_or_default());
-        MissingSignatures {
-            no_answer,
-            ..missing
-        }
+        let signers = largest_set.unwrap_or_default();
+        MissingSignatures::new(version.manifest(), level, &signers, no_answer)
     }
 
     /// Compares the signers, named by their ids in the manifest, with the level's requirements.
@@ -66,31 +62,29 @@ impl MissingSignatures {
         manifest: &Manifest,
         level: ReceiptLevel,
         signers: &BTreeSet<String>,
+        no_answer: Vec<String>,
     ) -> MissingSignatures {
         let ids = manifest.nodes.iter().map(|node| node.id.to_string());
-        let (signed, absent_nodes): (Vec<String>, Vec<String>) =
+        let (signed, mut nodes): (Vec<String>, Vec<String>) =
             ids.partition(|id| signers.contains(id));
         let witness_ids = manifest.witnesses.iter().map(|line| line.id.to_string());
-        let witness_ids: Vec<String> = witness_ids.collect();
+        let mut witnesses: Vec<String> = witness_ids.collect();
         let (needed, needs_witness) = match level {
             ReceiptLevel::Receipt => (manifest.receipt_quorum(), false),
             ReceiptLevel::Final => (manifest.final_quorum(), true),
         };
-        let has_witness = witness_ids.iter().any(|id| signers.contains(id));
+        if signed.len() >= needed {
+            nodes.clear();
+        }
+        if !needs_witness || witnesses.iter().any(|id| signers.contains(id)) {
+            witnesses.clear();
+        }
         MissingSignatures {
-            nodes: if signed.len() < needed {
-                absent_nodes
-            } else {
-                Vec::new()
-            },
-            witnesses: if needs_witness && !has_witness {
-                witness_ids
-            } else {
-                Vec::new()
-            },
             signed,
             needed,
-            no_answer: Vec::new(),
+            nodes,
+            witnesses,
+            no_answer,
         }
     }
 
@@ -197,7 +191,7 @@ mod tests {
     fn said(nodes: u16, witnesses: &[&str], level: ReceiptLevel, signers: &[&str]) -> String {
         let (_, election) = made(nodes, witnesses);
         let signers = signers.iter().map(|id| (*id).to_owned()).collect();
-        MissingSignatures::new(election.latest().manifest(), level, &signers).to_text()
+        MissingSignatures::new(election.latest().manifest(), level, &signers, Vec::new()).to_text()
     }
 
     #[test]

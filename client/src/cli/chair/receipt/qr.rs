@@ -84,17 +84,13 @@ pub(crate) fn encode(
         let qr = QrCode::with_error_correction_level(&text, level).ok()?;
         (version_number(qr.version()) <= MAX_QR_VERSION).then_some(qr)
     };
-    let qr = CORRECTION_LEVELS
-        .into_iter()
-        .find_map(encode_at)
-        .ok_or_else(|| {
-            Failure::new(Exit::Failed, "the receipt is too large for a QR code")
-                .why(format!(
-                    "{} characters in version {MAX_QR_VERSION}",
-                    text.len()
-                ))
-                .advise("give people the file itself, or `tally receipt page`")
-        })?;
+    let qr = CORRECTION_LEVELS.into_iter().find_map(encode_at);
+    let qr = qr.ok_or_else(|| {
+        let why = format!("{} characters in version {MAX_QR_VERSION}", text.len());
+        Failure::new(Exit::Failed, "the receipt is too large for a QR code")
+            .why(why)
+            .advise("give people the file itself, or `tally receipt page`")
+    })?;
     Ok((text, qr))
 }
 

@@ -9,14 +9,13 @@ use client_core::connection::Connections;
 use client_core::disk::{Directory, folder_of, write_durably};
 use client_core::verified;
 use merkle::LeafIndex;
-use note::b64;
 use proto::v1;
 use receipt::{Election, Receipt, ReceiptLevel, ShortCode};
 use serde::Serialize;
 use serde_json::json;
 
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, hash_request};
+use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, hash_request, parse_hash};
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files, trust,
 };
@@ -181,12 +180,10 @@ fn pending_failure(level: ReceiptLevel, missing: &MissingSignatures) -> Failure 
             "the leaf is recorded; try again when they have signed, or use --level receipt"
         }
     };
-    Failure::new(
-        Exit::CannotVerify,
-        format!("there is no receipt of level {level} yet"),
-    )
-    .why(missing.to_text())
-    .advise(advice)
+    let what = format!("there is no receipt of level {level} yet");
+    Failure::new(Exit::CannotVerify, what)
+        .why(missing.to_text())
+        .advise(advice)
 }
 
 impl From<Level> for ReceiptLevel {
@@ -264,8 +261,7 @@ fn parse_leaf_name(text: &str) -> Outcome<v1::get_receipt_request::Leaf> {
     if let Some(index) = caucus::parse_number(text) {
         return Ok(Leaf::LeafIndex(index));
     }
-    let hash = b64::decode_hash(text).or_else(|| merkle::Hash::from_hex(text));
-    if let Some(hash) = hash {
+    if let Some(hash) = parse_hash(text) {
         return Ok(Leaf::LeafHash(hash.as_bytes().to_vec().into()));
     }
     ShortCode::parse(text)

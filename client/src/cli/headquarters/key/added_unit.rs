@@ -51,19 +51,15 @@ impl AddedUnitCards {
         reason: &StatedReason,
     ) -> Outcome {
         let addition = addition_act(session, unit, reason).await?;
-        let (enrolments, cards): (Vec<Leaf>, Vec<Card>) = self
-            .make_secrets(session, unit, reason)?
-            .into_iter()
-            .unzip();
+        let secrets = self.make_secrets(session, unit, reason)?;
+        let (enrolments, cards): (Vec<Leaf>, Vec<Card>) = secrets.into_iter().unzip();
         let leaves: Vec<Leaf> = addition.into_iter().chain(enrolments).collect();
         let stem = session.options.sign_only.as_deref().unwrap_or(pdf);
         let note_file = |number| stem.with_extension(format!("{number}.note"));
         let note_files: Vec<PathBuf> = (1..=leaves.len()).map(note_file).collect();
         for file in note_files.iter().map(PathBuf::as_path).chain([pdf]) {
-            files::expect_absent(
-                file,
-                "choose another file; cards and notes are never overwritten",
-            )?;
+            let advice = "choose another file; cards and notes are never overwritten";
+            files::expect_absent(file, advice)?;
         }
         show_acts(session, &leaves).await?;
         if session.options.dry_run {
@@ -88,9 +84,8 @@ impl AddedUnitCards {
                 "The cards do not work yet. Take the notes to the second registrar, who runs\n  `{} --key FILE`",
                 sign_command(&note_files)
             );
-            return session
-                .output
-                .facts(SCHEMA, &headline, &facts.with("notes", note_files));
+            let facts = facts.with("notes", note_files);
+            return session.output.facts(SCHEMA, &headline, &facts);
         }
         send(session, unit, &notes, &note_files, facts).await
     }

@@ -91,7 +91,7 @@ pub(crate) struct FromCard {
     #[arg(long, value_name = "NAME", value_parser = KeyName::parse)]
     name: Option<KeyName>,
     /// The key's id, as printed on the card. A scanned code includes it.
-    #[arg(long, value_name = "ID", value_parser = key_id)]
+    #[arg(long, value_name = "ID", value_parser = key_card::parse_id)]
     key_id: Option<KeyId>,
     /// The file for the secret key; it must not exist.
     #[arg(long, value_name = "FILE")]
@@ -184,14 +184,11 @@ fn check_roll_key(
     if roll_key.is_some_and(|roll_key| roll_key.to_string() == key.to_string()) {
         return Ok(());
     }
-    Err(
-        Failure::usage(format!("`{}` is not the key in the roll", path.display()))
-            .why(format!(
-                "unit {unit}, slot {slot}: the key is {}",
-                key.name()
-            ))
-            .advise("give the bundle and the folder of the same election"),
-    )
+    let what = format!("`{}` is not the key in the roll", path.display());
+    let why = format!("unit {unit}, slot {slot}: the key is {}", key.name());
+    Err(Failure::usage(what)
+        .why(why)
+        .advise("give the bundle and the folder of the same election"))
 }
 
 impl FromCard {
@@ -221,8 +218,4 @@ impl FromCard {
         }
         Ok(SignerKey::from_seed(name, seed))
     }
-}
-
-pub(crate) fn key_id(text: &str) -> Result<KeyId, String> {
-    KeyId::parse(text).ok_or_else(|| "a key id is 8 of 0-9 and a-f".to_owned())
 }

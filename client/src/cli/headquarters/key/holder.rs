@@ -17,16 +17,14 @@ pub(in crate::cli::headquarters) fn holders(
 ) -> Vec<KeyReference> {
     let latest = election.latest();
     let mut holders: Vec<KeyReference> = match place {
-        Place::Slot { unit, slot } => latest
-            .chair_key(unit, *slot)
-            .iter()
-            .map(KeyReference::from)
-            .collect(),
-        Place::Role(role) => latest
-            .manifest()
-            .keys_of(*role)
-            .map(KeyReference::from)
-            .collect(),
+        Place::Slot { unit, slot } => {
+            let key = latest.chair_key(unit, *slot);
+            key.iter().map(KeyReference::from).collect()
+        }
+        Place::Role(role) => {
+            let keys = latest.manifest().keys_of(*role);
+            keys.map(KeyReference::from).collect()
+        }
     };
     for leaf in leaves {
         if let Leaf::Enrol(enrol) = leaf

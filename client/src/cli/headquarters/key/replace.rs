@@ -23,6 +23,8 @@ use crate::cli::shared::{
     key_place, send, warn,
 };
 
+const SCHEMA: &str = "tally.key-replaced/v1";
+
 /// Replace a lost or stolen card or key; two registrars sign.
 #[derive(Debug, Args)]
 #[command(after_help = "\
@@ -108,10 +110,8 @@ impl ReplaceKey {
             &self.signers.options.sign_only,
         ];
         for file in paths.into_iter().flatten() {
-            files::expect_absent(
-                file,
-                "choose another file; keys and notes are never overwritten",
-            )?;
+            let advice = "choose another file; keys and notes are never overwritten";
+            files::expect_absent(file, advice)?;
         }
         on_network(self.replace(output, place))
     }
@@ -143,10 +143,8 @@ impl ReplaceKey {
             let verifier = key.verifier().clone();
             (Some(key), verifier)
         };
-        let card = self
-            .new_files
-            .card(&session, &place, new_key.as_ref())
-            .await?;
+        let new_files = self.new_files;
+        let card = new_files.card(&session, &place, new_key.as_ref()).await?;
         let mut leaves = vec![Leaf::Enrol(Enrol {
             header: session.header(),
             place: place.clone(),
@@ -179,7 +177,7 @@ impl ReplaceKey {
             .with_any("replaces", old_key.map(|old_key| old_key.id.to_string()))
             .with("stolen", self.stolen);
         if let Some(key) = new_key {
-            facts = self.new_files.save(output, key, card, facts)?;
+            facts = new_files.save(output, key, card, facts)?;
         }
         match &session.options.sign_only {
             Some(file) => save_half_signed(&session, file, &notes, facts),
@@ -269,29 +267,21 @@ async fn send(session: &SigningSession, notes: &[SignedNote], facts: Facts) -> O
     for note in notes {
         results.push(session.send(note).await?);
     }
-    let is_in_force = results
-        .first()
-        .is_some_and(|enrol| enrol.exit == Exit::Done);
-    let mut lines = vec![
-        if is_in_force {
-            "The new key is valid, and a key that it replaces is not. A precinct's telephone codes stay valid."
-        } else {
-            "The key is not replaced yet."
-        }
-        .to_owned(),
-    ];
+    let is_in_force = results.first().is_some_and(|it| it.exit == Exit::Done);
+    let headline = if is_in_force {
+        "The new key is valid, and a key that it replaces is not. A precinct's telephone codes stay valid."
+    } else {
+        "The key is not replaced yet."
+    };
+    let mut lines = vec![headline.to_owned()];
     lines.extend(facts.lines());
-    lines.extend(
-        results
-            .iter()
-            .map(|result| format!("{}: {}", result.entry, result.words)),
-    );
+    for result in &results {
+        lines.push(format!("{}: {}", result.entry, result.words));
+    }
     let mut exits = results.iter().map(|result| result.exit);
     let exit = exits.find(|exit| *exit != Exit::Done);
     let facts = facts.with("sent", results);
-    let printed_exit = session
-        .output
-        .result("tally.key-replaced/v1", &facts, || lines.join("\n"))?;
+    let printed_exit = session.output.result(SCHEMA, &facts, || lines.join("\n"))?;
     Ok(exit.unwrap_or(printed_exit))
 }
 
@@ -308,11 +298,8 @@ fn save_half_signed(
         files::write_new(path, note.bytes())?;
         paths.push(shell::path(path));
     }
-    let signers: Vec<&str> = session
-        .keys
-        .iter()
-        .map(|key| key.verifier().name().as_str())
-        .collect();
+    let keys = session.keys.iter();
+    let signers: Vec<&str> = keys.map(|key| key.verifier().name().as_str()).collect();
     let facts = facts
         .with("notes", files.get(..notes.len()))
         .with("signers", signers);
@@ -321,9 +308,7 @@ fn save_half_signed(
          `tally sign {} --key FILE`",
         paths.join(" ")
     );
-    session
-        .output
-        .facts("tally.key-replaced/v1", &headline, &facts)
+    session.output.facts(SCHEMA, &headline, &facts)
 }
 
 fn place_text(place: &Place) -> String {

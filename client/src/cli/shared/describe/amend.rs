@@ -15,13 +15,8 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
         let edit = edit.clone();
         lines.push(format!("  {}", AppliedEdit { edit, before }.words(&rules)));
     }
-    lines.extend(
-        amend
-            .edits
-            .iter()
-            .filter_map(consequence)
-            .map(str::to_owned),
-    );
+    let consequences = amend.edits.iter().filter_map(consequence);
+    lines.extend(consequences.map(str::to_owned));
     lines.dedup();
     lines
 }
