@@ -2,22 +2,23 @@
 //!
 //! A channel connects when it is first used and reconnects after a failure. Every node accepts every
 //! call, so the client does not need to know the leader. Answers are converted to the types of
-//! `answer.rs`; they are not verified here.
+//! `answer.rs`; they are not verified here. `classify.rs` interprets failed calls.
 
-use std::error::Error as _;
+mod classify;
+
 use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{FuturesUnordered, StreamExt};
 use note::SignerKey;
-use proto::embargo::EMBARGOED;
 use proto::v1;
 use tokio::time::Instant;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
+use self::classify::{may_be_electing, trouble};
 use super::read_key::ReadKey;
-use crate::answer::{Answer, Refused, Trouble};
+use crate::answer::{Answer, Trouble};
 use crate::cause;
 use crate::retry::Courier;
 
@@ -34,8 +35,6 @@ const FILE_TIMEOUT: Duration = Duration::from_secs(20);
 const FILE_HEDGE_DELAY: Duration = Duration::from_secs(10);
 /// A connection without traffic is pinged this often, so that a frozen node is noticed.
 const PING_INTERVAL: Duration = Duration::from_secs(5);
-/// How long to wait for a busy node that gives no time.
-const BUSY_PAUSE: Duration = Duration::from_millis(250);
 /// How long the nodes are asked again while they may be electing a leader, and the pause between two rounds.
 const ELECTION_TIMEOUT: Duration = Duration::from_secs(3);
 const ELECTION_PAUSE: Duration = Duration::from_millis(250);
@@ -382,20 +381,6 @@ impl Connections {
     }
 }
 
-/// Whether a node is gone, and a majority runs but cannot answer yet. That is so just after the leader has died.
-fn may_be_electing(troubles: &[(NodeAddress, Trouble)]) -> bool {
-    let (mut unreachable, mut unavailable) = (0_usize, 0_usize);
-    for (_, trouble) in troubles {
-        match trouble {
-            Trouble::Unreachable(_) | Trouble::TimedOut => unreachable += 1,
-            _ if trouble.embargo().is_some() || trouble.is_without_election() => return false,
-            Trouble::Unavailable(_) => unavailable += 1,
-            Trouble::Busy(_) | Trouble::Misbehaved(_) => {}
-        }
-    }
-    unreachable > 0 && unavailable > troubles.len() / 2
-}
-
 async fn with_timeout<T>(
     timeout: Duration,
     call: impl Future<Output = Result<tonic::Response<T>, tonic::Status>>,
@@ -441,73 +426,6 @@ pub async fn get_bundle(channel: Channel) -> Result<tonic::Response<v1::Bundle>,
     election_client(channel)
         .get_bundle(v1::GetBundleRequest {})
         .await
-}
-
-/// Classifies a failed call by what the caller does next.
-pub(crate) fn trouble(status: &tonic::Status) -> Trouble {
-    use tonic::Code;
-    match status.code() {
-        Code::Unavailable | Code::Unknown if status.source().is_some() => {
-            Trouble::Unreachable(cause::root_cause(status))
-        }
-        Code::Unavailable => Trouble::Unavailable(cause::sanitise(status.message())),
-        Code::FailedPrecondition if status.message().starts_with(Trouble::NO_ELECTION) => {
-            Trouble::Unavailable(cause::sanitise(status.message()))
-        }
-        Code::PermissionDenied if status.message().starts_with(EMBARGOED) => {
-            Trouble::Unavailable(cause::sanitise(status.message()))
-        }
-        Code::ResourceExhausted => Trouble::Busy(requested_pause(status)),
-        Code::DeadlineExceeded | Code::Cancelled => Trouble::TimedOut,
-        Code::Ok
-        | Code::Unknown
-        | Code::InvalidArgument
-        | Code::NotFound
-        | Code::AlreadyExists
-        | Code::PermissionDenied
-        | Code::FailedPrecondition
-        | Code::Aborted
-        | Code::OutOfRange
-        | Code::Unimplemented
-        | Code::Internal
-        | Code::DataLoss
-        | Code::Unauthenticated => Trouble::Misbehaved(with_request_id(status)),
-    }
-}
-
-/// The node's error message. If the fault is the node's own, the message includes the request id, which
-/// is also in the node's log.
-fn with_request_id(status: &tonic::Status) -> String {
-    use tonic::Code;
-    let message = cause::sanitise(status.message());
-    let id = status.metadata().get("x-request-id");
-    match (status.code(), id.and_then(|id| id.to_str().ok())) {
-        (Code::Internal | Code::DataLoss | Code::Unknown, Some(id)) => {
-            format!("{message} (request {})", cause::sanitise(id))
-        }
-        _ => message,
-    }
-}
-
-/// The pause that a busy node asks for in `grpc-retry-pushback-ms`.
-fn requested_pause(status: &tonic::Status) -> Duration {
-    status
-        .metadata()
-        .get("grpc-retry-pushback-ms")
-        .and_then(|value| value.to_str().ok()?.parse().ok())
-        .map_or(BUSY_PAUSE, Duration::from_millis)
-}
-
-/// Converts a refusal. The node's texts are cleaned, so they are safe to show and to store.
-impl From<v1::Refusal> for Refused {
-    fn from(refusal: v1::Refusal) -> Refused {
-        Refused {
-            code: cause::sanitise(&refusal.code),
-            message: cause::sanitise(&refusal.message),
-            advice: cause::sanitise(&refusal.advice),
-            leaf_index: refusal.leaf_index,
-        }
-    }
 }
 
 /// Cleans every text in a node's status, so that each is on one line and cannot imitate a line of this
@@ -570,19 +488,6 @@ mod tests {
                 "{text}"
             );
         }
-    }
-
-    #[test]
-    fn a_busy_node_says_how_long() {
-        let mut status = tonic::Status::resource_exhausted("full");
-        assert_eq!(trouble(&status), Trouble::Busy(BUSY_PAUSE));
-        status
-            .metadata_mut()
-            .insert("grpc-retry-pushback-ms", "1200".parse().unwrap());
-        assert_eq!(
-            trouble(&status),
-            Trouble::Busy(Duration::from_millis(1_200))
-        );
     }
 }
 

@@ -1,0 +1,112 @@
+//! Classifies the errors of nodes by what the caller does next. It calls no node.
+
+use std::error::Error as _;
+use std::time::Duration;
+
+use proto::embargo::EMBARGOED;
+use proto::v1;
+use tonic::Code;
+
+use super::NodeAddress;
+use crate::answer::{Refused, Trouble};
+use crate::cause;
+
+/// How long to wait for a busy node that gives no time.
+const BUSY_PAUSE: Duration = Duration::from_millis(250);
+
+/// Classifies a failed call by what the caller does next.
+pub(super) fn trouble(status: &tonic::Status) -> Trouble {
+    match status.code() {
+        Code::Unavailable | Code::Unknown if status.source().is_some() => {
+            Trouble::Unreachable(cause::root_cause(status))
+        }
+        Code::Unavailable => Trouble::Unavailable(cause::sanitise(status.message())),
+        Code::FailedPrecondition if status.message().starts_with(Trouble::NO_ELECTION) => {
+            Trouble::Unavailable(cause::sanitise(status.message()))
+        }
+        Code::PermissionDenied if status.message().starts_with(EMBARGOED) => {
+            Trouble::Unavailable(cause::sanitise(status.message()))
+        }
+        Code::ResourceExhausted => Trouble::Busy(requested_pause(status)),
+        Code::DeadlineExceeded | Code::Cancelled => Trouble::TimedOut,
+        Code::Ok
+        | Code::Unknown
+        | Code::InvalidArgument
+        | Code::NotFound
+        | Code::AlreadyExists
+        | Code::PermissionDenied
+        | Code::FailedPrecondition
+        | Code::Aborted
+        | Code::OutOfRange
+        | Code::Unimplemented
+        | Code::Internal
+        | Code::DataLoss
+        | Code::Unauthenticated => Trouble::Misbehaved(with_request_id(status)),
+    }
+}
+
+/// The node's error message. If the fault is the node's own, the message includes the request id, which
+/// is also in the node's log.
+fn with_request_id(status: &tonic::Status) -> String {
+    let message = cause::sanitise(status.message());
+    let id = status.metadata().get("x-request-id");
+    match (status.code(), id.and_then(|id| id.to_str().ok())) {
+        (Code::Internal | Code::DataLoss | Code::Unknown, Some(id)) => {
+            format!("{message} (request {})", cause::sanitise(id))
+        }
+        _ => message,
+    }
+}
+
+/// The pause that a busy node asks for in `grpc-retry-pushback-ms`.
+fn requested_pause(status: &tonic::Status) -> Duration {
+    status
+        .metadata()
+        .get("grpc-retry-pushback-ms")
+        .and_then(|value| value.to_str().ok()?.parse().ok())
+        .map_or(BUSY_PAUSE, Duration::from_millis)
+}
+
+/// Converts a refusal. The node's texts are cleaned, so they are safe to show and to store.
+impl From<v1::Refusal> for Refused {
+    fn from(refusal: v1::Refusal) -> Refused {
+        Refused {
+            code: cause::sanitise(&refusal.code),
+            message: cause::sanitise(&refusal.message),
+            advice: cause::sanitise(&refusal.advice),
+            leaf_index: refusal.leaf_index,
+        }
+    }
+}
+
+/// Whether a node is gone, and a majority runs but cannot answer yet. That is so just after the leader has died.
+pub(super) fn may_be_electing(troubles: &[(NodeAddress, Trouble)]) -> bool {
+    let (mut unreachable, mut unavailable) = (0_usize, 0_usize);
+    for (_, trouble) in troubles {
+        match trouble {
+            Trouble::Unreachable(_) | Trouble::TimedOut => unreachable += 1,
+            _ if trouble.embargo().is_some() || trouble.is_without_election() => return false,
+            Trouble::Unavailable(_) => unavailable += 1,
+            Trouble::Busy(_) | Trouble::Misbehaved(_) => {}
+        }
+    }
+    unreachable > 0 && unavailable > troubles.len() / 2
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_busy_node_says_how_long() {
+        let mut status = tonic::Status::resource_exhausted("full");
+        assert_eq!(trouble(&status), Trouble::Busy(BUSY_PAUSE));
+        status
+            .metadata_mut()
+            .insert("grpc-retry-pushback-ms", "1200".parse().unwrap());
+        assert_eq!(
+            trouble(&status),
+            Trouble::Busy(Duration::from_millis(1_200))
+        );
+    }
+}
