@@ -1,4 +1,4 @@
-//! The command line: its verbs, and the modules that run them.
+//! The command line: its commands, and the modules that run them.
 //!
 //! Results go to standard output, messages to standard error. With `--json` the result is one line of JSON with a
 //! versioned `schema`. Exit codes are in `shared/exit.rs`. Errors say what happened, why, and what to do next.
@@ -264,7 +264,7 @@ fn dispatch(command: TallyCommand, output: Output) -> Outcome {
     }
 }
 
-/// Runs a verb that talks to nodes.
+/// Runs a command that talks to nodes.
 fn on_network<T>(work: impl Future<Output = Outcome<T>>) -> Outcome<T> {
     tokio::runtime::Builder::new_current_thread()
         .enable_all()

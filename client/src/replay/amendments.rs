@@ -7,19 +7,19 @@ use receipt::Leaf;
 use receipt::leaf::{Amendment, Role, RosterChange};
 
 use super::Error;
-use super::night::{Player, reason};
+use super::generator::{Generator, reason};
 
 /// Makes every kind of amendment once.
-pub(super) fn play_all(player: &mut Player<'_, '_>) -> Result<(), Error> {
-    add_site(player)?;
-    withdraw_group(player)?;
-    merge_precincts(player)?;
-    close_site(player)
+pub(super) fn record_all(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
+    add_site(generator)?;
+    withdraw_group(generator)?;
+    merge_precincts(generator)?;
+    close_site(generator)
 }
 
 /// A satellite opens, its chair gets a key, and it reports.
-fn add_site(player: &mut Player<'_, '_>) -> Result<(), Error> {
-    let pool = player.roster.units().find_map(|unit| match &unit.kind {
+fn add_site(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
+    let pool = generator.roster.units().find_map(|unit| match &unit.kind {
         Kind::Satellite { pool } => Some((pool.clone(), unit.id.clone())),
         Kind::Precinct { .. } => None,
     });
@@ -31,67 +31,67 @@ fn add_site(player: &mut Player<'_, '_>) -> Result<(), Error> {
         kind: Kind::Satellite { pool },
         name: "A site added on the night".to_owned(),
     };
-    amend(player, "a site added", Amendment::Add(site))?;
-    let name = KeyName::parse(&format!("{}/{id}/a", player.desk.keys.election));
+    amend(generator, "a site added", Amendment::Add(site))?;
+    let name = KeyName::parse(&format!("{}/{id}/a", generator.desk.keys.election));
     let name = name.map_err(|_| Error::TooSmall)?;
     let key = SignerKey::from_seed(name, *b"the key of a site added at night");
-    player.enrol(&id, &key)?;
-    let sheet = player.sheet(&template)?;
-    player.submit("the added site's report", &id, &[&key], sheet)
+    generator.enrol(&id, &key)?;
+    let sheet = generator.sheet(&template)?;
+    generator.submit("the added site's report", &id, &[&key], sheet)
 }
 
 /// A group withdraws. From then on a precinct's cells of that group are flagged.
-fn withdraw_group(player: &mut Player<'_, '_>) -> Result<(), Error> {
-    let unit = player.precinct()?;
-    let sheet = player.sheet(&unit)?;
+fn withdraw_group(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
+    let unit = generator.next_precinct()?;
+    let sheet = generator.sheet(&unit)?;
     let counts = sheet.column(ColumnId::FIRST).iter();
     let smallest = counts
         .filter(|(_, size)| *size > 0)
         .min_by_key(|(_, size)| *size);
     let group = smallest.and_then(|(cell, _)| cell.group.clone());
     let group = group.ok_or(Error::TooSmall)?;
-    amend(player, "a group withdrawn", Amendment::Withdraw(group))
+    amend(generator, "a group withdrawn", Amendment::Withdraw(group))
 }
 
 /// Two precincts of one county meet as one.
-fn merge_precincts(player: &mut Player<'_, '_>) -> Result<(), Error> {
-    let from = player.precinct()?;
-    let county = player.county_of(&from);
+fn merge_precincts(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
+    let from = generator.next_precinct()?;
+    let county = generator.county_of(&from);
     let into = loop {
-        let into = player.precinct()?;
-        if player.county_of(&into) == county {
+        let into = generator.next_precinct()?;
+        if generator.county_of(&into) == county {
             break into;
         }
     };
-    let delegates_of = |unit: &UnitId| match player.roster.unit(unit).map(|unit| &unit.kind) {
+    let delegates_of = |unit: &UnitId| match generator.roster.unit(unit).map(|unit| &unit.kind) {
         Some(Kind::Precinct { size, .. }) => Delegates::of_sum(size.unwrap_or(0)),
         Some(Kind::Satellite { .. }) | None => Delegates::ZERO,
     };
     let delegates = delegates_of(&from).checked_add(delegates_of(&into));
     let delegates = delegates.ok_or(Error::TooSmall)?;
-    player.void("met with another precinct", &from)?;
+    generator.void("met with another precinct", &from)?;
     let merge = Amendment::Merge {
         from,
         into,
         delegates,
     };
-    amend(player, "two precincts merged", merge)
+    amend(generator, "two precincts merged", merge)
 }
 
 /// A site closes because no caucus was held there.
-fn close_site(player: &mut Player<'_, '_>) -> Result<(), Error> {
-    let unit = player.precinct()?;
-    player.void("nobody met there", &unit)?;
-    amend(player, "a site closed", Amendment::Close(unit))
+fn close_site(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
+    let unit = generator.next_precinct()?;
+    generator.void("nobody met there", &unit)?;
+    amend(generator, "a site closed", Amendment::Close(unit))
 }
 
 fn amend(
-    player: &mut Player<'_, '_>,
+    generator: &mut Generator<'_, '_>,
     what: &'static str,
     amendment: Amendment,
 ) -> Result<(), Error> {
-    let registrars = player.desk.keys.two(Role::Registrar)?;
-    player.desk.record(what, &registrars, |header| {
+    let registrars = generator.desk.keys.two(Role::Registrar)?;
+    generator.desk.record(what, &registrars, |header| {
         Leaf::Roster(RosterChange {
             header,
             amendment,

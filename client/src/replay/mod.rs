@@ -1,11 +1,11 @@
 //! Replays the published releases as the notes that chairs and headquarters would have signed.
 //!
 //! ```text
-//! keys      the development election's keys: from its folder, or newly made
-//! desk      signs a note and applies it in memory, so that the next one can refer to it
-//! releases  six releases in order: each adds units, and the totals are compared with the published ones
-//! seventh   a generated release: every act that can change a figure, from a seed
-//! night     the units that are left for it, and how each kind of act is done to one
+//! keys               the development election's keys: from its folder, or newly made
+//! desk               signs a note and applies it in memory, so that the next one can refer to it
+//! releases           six releases in order: each adds units, and the totals are compared with the published ones
+//! generated_release  a seventh release: every act that can change a figure, from a seed
+//! generator          the units that are left for it, and how each kind of act is done to one
 //! ```
 //!
 //! A note's hash does not depend on its place in a log. So the notes that were applied in memory are sent
@@ -13,17 +13,17 @@
 
 mod amendments;
 mod desk;
+mod generated_release;
+mod generator;
 mod keys;
-mod night;
 mod releases;
-mod seventh;
 mod sheets;
 
 pub use desk::{Desk, Noted, Standings};
+pub use generated_release::seventh;
 pub use keys::Keys;
 pub(crate) use keys::unit_keys;
 pub use releases::{Mismatch, release};
-pub use seventh::seventh;
 
 use caucus::{Refusal, UnitId};
 use note::NoteError;

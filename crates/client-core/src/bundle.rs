@@ -168,8 +168,8 @@ pub async fn fetch_newer(
     known: &Election,
 ) -> Result<Option<(Bundle, Election)>, FetchError> {
     let is_newer = |election: &Election| election.in_force_count() > known.in_force_count();
-    let pin = Fingerprint::of(*known.genesis());
-    let fetched = fetch_matching(connections, pin, is_newer).await?;
+    let fingerprint = Fingerprint::of(*known.genesis());
+    let fetched = fetch_matching(connections, fingerprint, is_newer).await?;
     Ok(Some(fetched).filter(|(_, election)| is_newer(election)))
 }
 
@@ -220,7 +220,7 @@ pub async fn shown(
     mut bundle: Bundle,
     mut election: Election,
 ) -> (Bundle, Election) {
-    let pin = Fingerprint::of(*election.genesis());
+    let fingerprint = Fingerprint::of(*election.genesis());
     let unproven = election.versions().iter();
     let unproven = unproven.filter(|version| version.leaf().is_none());
     let unproven: Vec<Hash> = unproven.map(|version| *version.hash()).collect();
@@ -232,7 +232,7 @@ pub async fn shown(
                 bundled.leaf = Some(index);
                 bundled.receipt = Some(receipt);
             }
-            if let Ok(newer) = Election::open(&extended, pin)
+            if let Ok(newer) = Election::open(&extended, fingerprint)
                 && newer.in_force_count() > election.in_force_count()
             {
                 (bundle, election) = (extended, newer);

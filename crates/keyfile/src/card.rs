@@ -86,7 +86,7 @@ fn join_chunks(chunks: &[usize]) -> String {
 
 impl CardForm {
     /// The number of chunks on such a card.
-    pub const fn groups(self) -> usize {
+    pub const fn chunk_count(self) -> usize {
         match self {
             Self::Short => 7,
             Self::Long => 13,
@@ -199,7 +199,7 @@ pub fn parse_card(text: &str) -> Result<TypedCard, BadCard> {
     } else {
         (CardForm::Short, short)
     };
-    let is_complete = symbols.len() == CHUNK_LEN * form.groups();
+    let is_complete = symbols.len() == CHUNK_LEN * form.chunk_count();
     if !chunks.is_empty() {
         // If a letter is missing, all chunks after it are wrong too. Only the first one is reported.
         chunks.truncate(if is_complete { chunks.len() } else { 1 });
@@ -208,7 +208,7 @@ pub fn parse_card(text: &str) -> Result<TypedCard, BadCard> {
     if !is_complete {
         return Err(BadCard::Length {
             found: symbols.len(),
-            chunks: form.groups(),
+            chunks: form.chunk_count(),
         });
     }
     let chunks = symbols.chunks_exact(CHUNK_LEN);
@@ -230,7 +230,7 @@ pub fn parse_card(text: &str) -> Result<TypedCard, BadCard> {
     };
     // Bits are left after the last byte only if the check symbols missed a mistake.
     card.ok_or_else(|| BadCard::Misread {
-        chunks: vec![form.groups()],
+        chunks: vec![form.chunk_count()],
     })
 }
 
@@ -328,7 +328,7 @@ mod tests {
                 let chunks = card(&seed);
                 let form = CardForm::from_first_chunk(&chunks[0]).unwrap();
                 assert_eq!(chunks.concat().len(), symbols);
-                assert_eq!(chunks.len(), form.groups());
+                assert_eq!(chunks.len(), form.chunk_count());
                 let is_valid_chunk = |first: usize| {
                     let mut chunks = (first..).zip(&chunks);
                     chunks.all(|(number, chunk)| form.check_chunk(number, chunk).is_ok())

@@ -31,7 +31,7 @@ pub fn write_new(path: &Path, text: &str) -> Result<(), Error> {
 
 /// Replaces a key file with another form of the same key. At any moment either the old file or the complete
 /// new one exists.
-pub fn write_over(path: &Path, text: &str) -> Result<(), Error> {
+pub fn overwrite(path: &Path, text: &str) -> Result<(), Error> {
     let mut temporary = path.as_os_str().to_owned();
     temporary.push(".unfinished");
     let temporary = Path::new(&temporary);
@@ -85,7 +85,7 @@ mod tests {
         write_new(&path, "one\n").unwrap();
         assert!(write_new(&path, "two\n").is_err());
         assert_eq!(std::fs::read_to_string(&path).unwrap(), "one\n");
-        write_over(&path, "three\n").unwrap();
+        overwrite(&path, "three\n").unwrap();
         assert_eq!(std::fs::read_to_string(&path).unwrap(), "three\n");
         let mode = std::fs::metadata(&path).unwrap().permissions().mode();
         assert_eq!(mode & 0o777, 0o600);

@@ -26,7 +26,7 @@ use std::path::PathBuf;
 use note::{Algorithm, CosignerKey, KeyError, SecretKeyError, SignerKey, VerifierKey};
 
 pub use card::{BadCard, CardForm, TypedCard, card_chunks, card_seed, parse_card};
-pub use disk::{read, write_new, write_over};
+pub use disk::{overwrite, read, write_new};
 pub use passphrase::{CREDENTIAL, Passphrase, credential_file};
 pub use sealed::{Salting, is_sealed_pem, open_pem, seal_pem};
 pub use secret_file::{ExposedSecret, SecretFile};
@@ -48,12 +48,12 @@ pub enum SecretKey {
 #[debug("KeyFile({verifier})")]
 pub struct KeyFile {
     verifier: VerifierKey,
-    form: Form,
+    form: Content,
     exposed: Option<ExposedSecret>,
 }
 
 /// Whether a passphrase is needed.
-enum Form {
+enum Content {
     Plain(Box<SecretKey>),
     Sealed(String),
 }
@@ -81,12 +81,12 @@ pub enum Error {
     },
     /// A plain secret key is malformed.
     #[error("not a secret key")]
-    Plain(#[source] SecretKeyError),
+    BadPlainKey(#[source] SecretKeyError),
     /// The first line of a sealed key is not a public key.
     #[error(
         "a key file is one line `PRIVATE+KEY+…`, or a public key with an encrypted one below it"
     )]
-    NotPublic(#[source] KeyError),
+    BadPublicKey(#[source] KeyError),
     /// The part below the public key is not an encrypted key of the expected form.
     #[error("the encrypted part is damaged or of another kind: {0}")]
     Damaged(&'static str),
@@ -127,18 +127,18 @@ impl KeyFile {
     /// Reads the text of a key file of either form.
     pub fn parse(text: &str) -> Result<Self, Error> {
         if text.starts_with(PLAIN_PREFIX) {
-            let key = SecretKey::from_plain(text.trim_end()).map_err(Error::Plain)?;
+            let key = SecretKey::from_plain(text.trim_end()).map_err(Error::BadPlainKey)?;
             let verifier = key.verifier().clone();
             return Ok(Self {
                 verifier,
-                form: Form::Plain(Box::new(key)),
+                form: Content::Plain(Box::new(key)),
                 exposed: None,
             });
         }
         let (first, rest) = text.split_once('\n').unwrap_or((text, ""));
         Ok(Self {
-            verifier: VerifierKey::parse(first.trim_end()).map_err(Error::NotPublic)?,
-            form: Form::Sealed(rest.to_owned()),
+            verifier: VerifierKey::parse(first.trim_end()).map_err(Error::BadPublicKey)?,
+            form: Content::Sealed(rest.to_owned()),
             exposed: None,
         })
     }
@@ -157,17 +157,19 @@ impl KeyFile {
     /// Whether a passphrase is needed.
     pub fn is_sealed(&self) -> bool {
         match self.form {
-            Form::Plain(_) => false,
-            Form::Sealed(_) => true,
+            Content::Plain(_) => false,
+            Content::Sealed(_) => true,
         }
     }
 
     /// The secret key. A plain key needs no passphrase and ignores one.
     pub fn open(self, passphrase: Option<&Passphrase>) -> Result<SecretKey, Error> {
         match (self.form, passphrase) {
-            (Form::Plain(key), _) => Ok(*key),
-            (Form::Sealed(pem), Some(passphrase)) => sealed::open(&self.verifier, &pem, passphrase),
-            (Form::Sealed(_), None) => Err(Error::NeedsPassphrase {
+            (Content::Plain(key), _) => Ok(*key),
+            (Content::Sealed(pem), Some(passphrase)) => {
+                sealed::open(&self.verifier, &pem, passphrase)
+            }
+            (Content::Sealed(_), None) => Err(Error::NeedsPassphrase {
                 name: self.verifier.name().to_string(),
             }),
         }

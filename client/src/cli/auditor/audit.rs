@@ -1,6 +1,6 @@
 //! `tally audit`: checks a published release against the rules. It needs no cluster.
 
-mod count;
+mod simple_count;
 
 use std::path::PathBuf;
 
@@ -63,8 +63,8 @@ pub(crate) struct Audit {
 
 impl Audit {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        if count::is_state(&self.release) {
-            return count::run(&self.release, self.office.as_deref(), self.units, output);
+        if simple_count::is_state_file(&self.release) {
+            return simple_count::run(&self.release, self.office.as_deref(), self.units, output);
         }
         let rules = match &self.rules {
             Some(file) => files::read_lines(file, Rules::parse)?.map_err(|error| {

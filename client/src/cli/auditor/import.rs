@@ -192,7 +192,7 @@ impl ImportReleases {
                     Ok(())
                 } else {
                     Err(Failure::new(result.exit, format!("{what} has no receipt"))
-                        .why(result.words))
+                        .why(result.message))
                 }
             }
         };

@@ -62,7 +62,8 @@ struct TracedUnit {
 #[serde(tag = "state", rename_all = "snake_case")]
 enum ReceiptState {
     /// The unit has no current report.
-    NothingStands,
+    #[serde(rename = "nothing_stands")]
+    NoCurrentReport,
     /// The report is recorded, but too few nodes have cosigned yet.
     Pending,
     /// The receipt was fetched, but there was no bundle to verify it.
@@ -175,7 +176,7 @@ fn check_receipt(
     head: Option<&v1::Head>,
 ) -> ReceiptState {
     let (unverified, head) = match (lookup, head) {
-        (FoundReceipt::Unknown, _) | (_, None) => return ReceiptState::NothingStands,
+        (FoundReceipt::Unknown, _) | (_, None) => return ReceiptState::NoCurrentReport,
         (FoundReceipt::Pending(_), Some(_)) => return ReceiptState::Pending,
         (FoundReceipt::Receipt(receipt), Some(head)) => (receipt, head),
     };

@@ -175,7 +175,7 @@ impl Plan {
 
 fn is_unchanged(report: &CurrentReport, cells: &[Difference]) -> bool {
     let is_current = |it: &Difference| report.worksheet.get(&it.cell) == Some(&it.head);
-    report.released && cells.iter().all(is_current)
+    report.is_published && cells.iter().all(is_current)
 }
 
 /// The key's disputes of a unit that are open, or about its current report.
@@ -232,7 +232,7 @@ fn outcome_lines(
     let mut lines = Vec::new();
     for (unit, result) in disputes.iter().filter_map(Leaf::unit).zip(results) {
         let unit = describe::unit(&session.election, unit);
-        lines.push(format!("{unit}: {}", result.words));
+        lines.push(format!("{unit}: {}", result.message));
     }
     let recorded = results.iter().filter(|it| it.exit == Exit::Done).count();
     lines.push(format!(

@@ -2,11 +2,11 @@
 
 pub(crate) mod correct;
 pub(crate) mod draft;
+mod early_report;
 pub(crate) mod outbox;
 pub(crate) mod receipt;
 pub(crate) mod report;
 pub(crate) mod sheet;
 pub(crate) mod sheet_file;
 pub(crate) mod submit;
-mod too_early;
 pub(crate) mod voucher;

@@ -39,8 +39,8 @@ pub(crate) enum OutboxCommand {
 #[derive(Debug, Args)]
 pub(crate) struct ListOutbox {
     /// Only entries whose name begins with this: a unit, or a whole name.
-    #[arg(default_value = "")]
-    start: String,
+    #[arg(id = "start", value_name = "START", default_value = "")]
+    prefix: String,
     #[command(flatten)]
     outbox: OutboxFolder,
 }
@@ -58,8 +58,8 @@ Examples:
   tally outbox send P-0001 --refused      # also send refused ones again")]
 pub(crate) struct Send {
     /// Only entries whose name begins with this: a unit, or a whole name.
-    #[arg(default_value = "")]
-    start: String,
+    #[arg(id = "start", value_name = "START", default_value = "")]
+    prefix: String,
     /// Also send entries that were refused.
     #[arg(long)]
     refused: bool,
@@ -82,8 +82,8 @@ pub(crate) struct ExportOutbox {
     /// The folder to write to.
     folder: PathBuf,
     /// Only entries whose name begins with this: a unit, or a whole name.
-    #[arg(default_value = "")]
-    start: String,
+    #[arg(id = "start", value_name = "START", default_value = "")]
+    prefix: String,
     #[command(flatten)]
     outbox: OutboxFolder,
 }
@@ -118,7 +118,7 @@ fn find_entries(outbox: &Outbox<Directory>, prefix: &str) -> Outcome<Vec<Entry>>
 impl ListOutbox {
     fn run(self, output: Output) -> Outcome {
         let outbox = self.outbox.open()?;
-        let entries = find_entries(&outbox, &self.start)?;
+        let entries = find_entries(&outbox, &self.prefix)?;
         let entries: Vec<EntryRow> = entries.iter().map(EntryRow::from_entry).collect();
         if entries.is_empty() {
             let folder = outbox.disk().path().display();
@@ -170,7 +170,7 @@ impl EntryRow {
 impl Send {
     async fn send(self, output: Output) -> Outcome {
         let outbox = self.outbox.open()?;
-        let mut entries = find_entries(&outbox, &self.start)?;
+        let mut entries = find_entries(&outbox, &self.prefix)?;
         entries.retain(|entry| match &entry.state {
             State::Waiting | State::Recorded(_) => true,
             State::Refused(_) => self.refused,
@@ -196,7 +196,7 @@ impl Send {
                 None => send::deliver(&outbox, &client, &name, &note, self.patience).await?,
                 Some(exit) => unsent_result(output, &outbox, (&name, &note), exit),
             };
-            output.say(&format!("{name}: {}", result.words));
+            output.say(&format!("{name}: {}", result.message));
             let is_act =
                 |leaf: &Leaf| result.state == "receipted" && !matches!(leaf, Leaf::Submission(_));
             acts.extend(leaf.filter(is_act));
@@ -286,7 +286,7 @@ fn unsent_result(
         ""
     };
     SendResult {
-        words: format!("Not sent. Delete {file} if it is outdated{hint}."),
+        message: format!("Not sent. Delete {file} if it is outdated{hint}."),
         exit,
         ..SendResult::unsent(outbox, name, note)
     }
@@ -318,7 +318,7 @@ impl ExportOutbox {
         let outbox = self.outbox.open()?;
         files::make_folder(&self.folder)?;
         let mut copied = Vec::new();
-        for entry in find_entries(&outbox, &self.start)? {
+        for entry in find_entries(&outbox, &self.prefix)? {
             let (note, receipt) = outbox.files(&entry);
             for name in std::iter::once(note).chain(receipt) {
                 copied.push(copy(outbox.disk().path(), &self.folder, &name)?);

@@ -74,7 +74,8 @@ pub(crate) struct ShowReceipt {
 
 #[derive(Serialize)]
 struct ReceiptVerdicts {
-    pinned: bool,
+    #[serde(rename = "pinned")]
+    has_fingerprint: bool,
     rehearsal: bool,
     receipts: Vec<ReceiptVerdict>,
 }
@@ -150,7 +151,7 @@ impl VerifyReceipts {
         let receipts = receipts.collect::<Outcome<Vec<_>>>()?;
         let exit = worst_exit(&receipts);
         let verdicts = ReceiptVerdicts {
-            pinned: self.trust.fingerprint.is_some(),
+            has_fingerprint: self.trust.fingerprint.is_some(),
             rehearsal: election.kind() == receipt::ElectionKind::Rehearsal,
             receipts,
         };
@@ -319,7 +320,7 @@ fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &merkle::Hash, quiet: bool
         return lines.join("\n");
     }
     let fingerprint = receipt::Fingerprint::of(*genesis);
-    let pin_line = if verdicts.pinned {
+    let fingerprint_line = if verdicts.has_fingerprint {
         format!("\u{2713} The bundle has the fingerprint that you gave: {fingerprint}.")
     } else {
         format!(
@@ -330,7 +331,7 @@ fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &merkle::Hash, quiet: bool
     let rehearsal = "REHEARSAL: this receipt does not count for the live election.".to_owned();
     let receipts = verdicts.receipts.iter().map(ReceiptVerdict::to_text);
     (verdicts.rehearsal.then_some(rehearsal).into_iter())
-        .chain([pin_line])
+        .chain([fingerprint_line])
         .chain(receipts)
         .collect::<Vec<_>>()
         .join("\n\n")

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use super::draft::Draft;
 use super::voucher::Voucher;
-use super::{sheet_file, too_early};
+use super::{early_report, sheet_file};
 use crate::cli::shared::prompts::{self, Terminal};
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
@@ -76,7 +76,7 @@ impl ReportSession {
                 let unit = sheet_file::unit_of_sheet(&session, &raw_sheet.unit).await?;
                 (unit, Some(raw_sheet))
             }
-            (Some(_), None) => (sheet_file::unit_to_ask(&session, unit).await?, None),
+            (Some(_), None) => (sheet_file::require_unit(&session, unit).await?, None),
         };
         let is_settled = match session.live_connections() {
             Some(connections) => current_report::is_settled(connections, &unit.id).await,
@@ -242,7 +242,7 @@ impl ReportSession {
         if self.channel.is_some() {
             self.session.print_leaf(&leaf);
         }
-        too_early::check(&self.session).await?;
+        early_report::confirm_if_early(&self.session).await?;
         self.confirm(worksheet)?;
         let Some(result) = self.session.sign_and_send(&leaf, Vec::new()).await? else {
             return Ok(None);
@@ -306,7 +306,7 @@ impl ReportSession {
         if self.is_settled || !self.session.output.can_ask() {
             return Ok(false);
         }
-        self.session.output.say(&result.words);
+        self.session.output.say(&result.message);
         self.session.output.ask(&format!(
             "Leaf {} counts for this unit. Send your figures as its correction?",
             head.index

@@ -21,11 +21,11 @@ pub(crate) async fn unit_of_sheet(session: &SigningSession, id_text: &str) -> Ou
     let id = UnitId::parse(id_text)
         .or_fail(Exit::Usage, "the sheet does not name its unit")
         .advise("its first line is `unit = \"…\"`; `tally sheet UNIT` prints an empty one")?;
-    unit_to_ask(session, Some(id)).await
+    require_unit(session, Some(id)).await
 }
 
 /// The unit whose figures are asked for at the terminal.
-pub(crate) async fn unit_to_ask(session: &SigningSession, id: Option<UnitId>) -> Outcome<Unit> {
+pub(crate) async fn require_unit(session: &SigningSession, id: Option<UnitId>) -> Outcome<Unit> {
     let id = id.ok_or_else(|| {
         Failure::usage("neither a sheet nor a unit was given")
             .advise("give the sheet as a file, or --unit UNIT to be asked")

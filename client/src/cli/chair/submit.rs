@@ -66,7 +66,7 @@ impl Submit {
         let Some(result) = result else {
             return Ok(Exit::Done);
         };
-        if let Some(head) = result.contradicts
+        if let Some(head) = result.contradicted_report
             && reporter.wants_correction(&result, head)?
         {
             let seq = head.seq.saturating_add(1);

@@ -95,7 +95,7 @@ pub(super) async fn send(
         match session.sign_and_send(&person.leaf, Vec::new()).await? {
             // If the nodes refuse one key, continue with the others.
             Some(result) if result.refusal.is_some() => {
-                warn(&format!("{}: {}", person.label, result.words));
+                warn(&format!("{}: {}", person.label, result.message));
                 exit = result.exit;
             }
             Some(result) if result.exit != Exit::Done => {
@@ -118,7 +118,7 @@ fn enrolment(session: &SigningSession, offer: Offer) -> Outcome<Option<Enrolment
         warn(&format!("skipped: {label}, {why}"));
         return Ok(None);
     }
-    let is_proven = is_vouched(&offer, &session.election);
+    let is_proven = is_signed_by_card(&offer, &session.election);
     if !is_proven {
         warn(&format!(
             "{label}: no card has signed this key, so compare its id at the desk"
@@ -184,7 +184,7 @@ pub(super) fn is_named_after(key: &KeyName, election: &Election, number: PersonN
 }
 
 /// Whether the person's card has signed the key.
-fn is_vouched(offer: &Offer, election: &Election) -> bool {
+fn is_signed_by_card(offer: &Offer, election: &Election) -> bool {
     let genesis = b64::encode_hash(election.genesis());
     match (&offer.vouched, &offer.card) {
         (Some(note), Some(card)) => DeskKey::is_vouched(note, &genesis, &offer.vkey, card),

@@ -83,7 +83,7 @@ async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, Att
 
 /// Asks for the sheet's figures.
 async fn ask_sheet(session: &SigningSession, id: Option<UnitId>) -> Outcome<(Unit, AttestedSheet)> {
-    let unit = sheet_file::unit_to_ask(session, id).await?;
+    let unit = sheet_file::require_unit(session, id).await?;
     let rules = session.rules();
     let sheet = prompts::ask_attested(&mut Terminal::new(session.output)?, &unit, rules)?;
     Ok((unit, sheet))

@@ -260,7 +260,7 @@ impl StaffCards {
             } => SigningStart::Now,
             SendOutcome::Finished { .. } => SigningStart::Later,
             SendOutcome::Stopped(result) => {
-                warn(&result.words);
+                warn(&result.message);
                 SigningStart::Later
             }
         })

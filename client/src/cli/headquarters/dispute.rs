@@ -7,7 +7,7 @@ use receipt::leaf::{Answered, ClaimedCell};
 
 use crate::cli::shared::chosen_report::ChosenReport;
 use crate::cli::shared::current_report::CurrentReport;
-use crate::cli::shared::leaf_name::{LeafName, leaf_name};
+use crate::cli::shared::leaf_name::{LeafName, parse_leaf_name};
 use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, warn};
 
 /// Dispute figures of a unit's current report; one observer signs.
@@ -40,7 +40,7 @@ Example:
   tally answer dispute.receipt --upheld yes --reason 'see leaf 240' --key reviewer-1.key")]
 pub(crate) struct AnswerDispute {
     /// The dispute: its leaf's number, its hash, or its receipt.
-    #[arg(value_name = "LEAF|RECEIPT", value_parser = leaf_name)]
+    #[arg(value_name = "LEAF|RECEIPT", value_parser = parse_leaf_name)]
     dispute: LeafName,
     /// Whether the campaign was right: yes or no.
     #[arg(long, value_name = "YES|NO", value_parser = parse_answer)]

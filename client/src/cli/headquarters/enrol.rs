@@ -7,7 +7,7 @@ use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{KeyReference, Place, Role};
 
-use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, files, key_place};
+use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, files, key_flags};
 
 /// Add a person's key, for example to replace a publisher who is ill; two registrars sign.
 #[derive(Debug, Args)]
@@ -31,10 +31,10 @@ pub(crate) struct Enrol {
     #[arg(long, requires = "slot", conflicts_with = "role")]
     unit: Option<UnitId>,
     /// The slot: `a` for the chair, `b` for the sealed spare, `s` for the secretary.
-    #[arg(long, value_parser = key_place::slot)]
+    #[arg(long, value_parser = key_flags::parse_slot)]
     slot: Option<Slot>,
     /// The role that gets the key: admin, observer, operator, publisher, registrar, reviewer, or reader under an embargo.
-    #[arg(long, required_unless_present = "unit", value_parser = key_place::role)]
+    #[arg(long, required_unless_present = "unit", value_parser = key_flags::parse_role)]
     role: Option<Role>,
     /// A file with the public key, as `tally key new` prints it.
     #[arg(long, value_name = "FILE")]

@@ -1,9 +1,9 @@
 //! `tally key`: makes personal keys, prints them as cards, and reads cards.
 
 pub(super) mod added_unit;
+mod card_text;
 mod cards;
-pub(super) mod holder;
-mod paper;
+pub(super) mod lookup;
 mod replace;
 
 use std::path::PathBuf;
@@ -14,7 +14,7 @@ use client_core::random::{Random as _, SystemRandom};
 use keyfile::SecretKey;
 use note::{KeyName, SignerKey, VerifierKey};
 
-use crate::cli::shared::{Facts, Failure, Outcome, Output, Passphrases, files, key_place, secrets};
+use crate::cli::shared::{Facts, Failure, Outcome, Output, Passphrases, files, key_flags, secrets};
 
 /// Print the chairs' cards, replace a lost card, and make personal keys.
 #[derive(Debug, Subcommand)]
@@ -48,7 +48,7 @@ pub(crate) struct NewKey {
     #[arg(long, requires = "slot", conflicts_with = "person")]
     unit: Option<UnitId>,
     /// The slot: `a` for the chair, `b` for the sealed spare, `s` for the secretary.
-    #[arg(long, value_parser = key_place::slot)]
+    #[arg(long, value_parser = key_flags::parse_slot)]
     slot: Option<Slot>,
     /// The person's name at headquarters, for the key of a role.
     #[arg(long, required_unless_present = "unit", value_name = "NAME")]
@@ -152,7 +152,7 @@ impl Encrypt {
         let failure = |error| secrets::failure(&self.file, &error);
         let key = file.open(None).map_err(failure)?;
         let text = self.passphrases.seal(output, &key)?;
-        keyfile::write_over(&self.file, &text).map_err(failure)?;
+        keyfile::overwrite(&self.file, &text).map_err(failure)?;
         output.say("the disk or a copy may still contain the unencrypted key");
         print_public_key(output, key.verifier())
     }

@@ -13,8 +13,8 @@ use headquarters::Act;
 use mailbox::heic_problem;
 use mailbox::imap::{Address, Mailbox, Marks, SignIn, TokenFile};
 
-use super::delivery::Delivery;
 use super::desk_failure;
+use super::uploader::Uploader;
 use crate::cli::on_network;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, causes, secrets, warn};
@@ -45,7 +45,7 @@ Add a `refresh_token` if a person must agree, as for Gmail.
 Example:
   tally headquarters mailbox imaps://sheets@mail.example.org --password-file mail.secret \\
       --card-file mailbox.card")]
-pub(crate) struct Mail {
+pub(crate) struct PollMailbox {
     /// The mailbox as `imaps://user@host/FOLDER`; without a folder, the inbox.
     #[arg(value_name = "MAILBOX", value_parser = Address::parse)]
     mailbox: Address,
@@ -70,19 +70,19 @@ enum Credentials {
     Tokens(TokenFile),
 }
 
-impl Mail {
+impl PollMailbox {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
         on_network(async {
             let credentials = self.credentials()?;
             let connections = self.reader.connect(output, &self.remote.network)?;
-            let delivery = Delivery::open(&self.card_file, &self.remote, connections).await?;
+            let uploader = Uploader::open(&self.card_file, &self.remote, connections).await?;
             let outcome = tokio::select! {
-                outcome = self.poll_forever(&delivery, &credentials, output) => outcome,
+                outcome = self.poll_forever(&uploader, &credentials, output) => outcome,
                 _ = tokio::signal::ctrl_c() => Ok(Exit::Done),
             };
             // Sign out, so that the nodes raise no alert for an unread mailbox.
             if outcome.is_ok() {
-                let _ = delivery.send_act(Act::SignOut).await;
+                let _ = uploader.send_act(Act::SignOut).await;
             }
             outcome
         })
@@ -101,7 +101,7 @@ impl Mail {
 
     async fn poll_forever(
         &self,
-        delivery: &Delivery,
+        uploader: &Uploader,
         credentials: &Credentials,
         output: Output,
     ) -> Outcome {
@@ -115,11 +115,11 @@ impl Mail {
             let mut pause = POLL_INTERVAL;
             let polling = async {
                 let sign_in = credentials.sign_in().await?;
-                let marks = Marks::of(&delivery.election);
+                let marks = Marks::of(&uploader.election);
                 let tls = Arc::clone(&tls);
                 let mut mailbox = Mailbox::open_for(marks, &self.mailbox, &sign_in, tls).await?;
                 loop {
-                    poller.poll(&mut mailbox, delivery).await?;
+                    poller.poll(&mut mailbox, uploader).await?;
                     if self.once {
                         return Ok(());
                     }

@@ -6,7 +6,6 @@ pub(crate) mod cards;
 pub(crate) mod certify;
 mod chairs;
 pub(crate) mod close;
-mod delivery;
 pub(crate) mod dispute;
 pub(crate) mod enrol;
 mod forget;
@@ -22,6 +21,7 @@ pub(crate) mod revoke;
 pub(crate) mod roster;
 pub(crate) mod scan;
 pub(crate) mod sign;
+mod uploader;
 pub(crate) mod void;
 
 use std::path::Path;
@@ -44,7 +44,7 @@ pub(crate) enum HeadquartersCommand {
     Cards(Box<cards::StaffCards>),
     Admit(Box<admit::Admit>),
     Chairs(Box<chairs::SendChairList>),
-    Mailbox(Box<mailbox::Mail>),
+    Mailbox(Box<mailbox::PollMailbox>),
     Forget(Box<forget::Forget>),
     Restore(Box<restore::RestoreData>),
     /// Parse a message from standard input and write it to standard output, for `mailbox`.
@@ -84,19 +84,19 @@ fn read_half_signed<S: Signable>(
     file: &Path,
     election: &Election,
 ) -> Outcome<(S, String, Vec<SignatureLine>)> {
-    let wrong_file = || {
+    let invalid_request = || {
         let what = format!("`{}` is not a request of this kind", file.display());
         Failure::usage(what)
             .advise("take the file that the same command wrote with --sign-only for this election")
     };
-    let note = SignedNote::parse(&files::read(file)?).map_err(|_| wrong_file())?;
-    let request = parse_signed_text::<S>(note.text()).ok_or_else(wrong_file)?;
+    let note = SignedNote::parse(&files::read(file)?).map_err(|_| invalid_request())?;
+    let request = parse_signed_text::<S>(note.text()).ok_or_else(invalid_request)?;
     let genesis = note::b64::encode_hash(election.genesis());
     let fields = serde_json::to_value(&request).unwrap_or_default();
     let is_of_election = fields.get("genesis").and_then(|field| field.as_str()) == Some(&genesis);
     // Only the exact text that this program would write may be signed.
     if !is_of_election || signed_text(&request) != note.text() {
-        return Err(wrong_file());
+        return Err(invalid_request());
     }
     Ok((request, note.text().to_owned(), note.signatures().to_vec()))
 }

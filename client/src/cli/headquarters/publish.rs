@@ -5,7 +5,7 @@ use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{Gate, Scope};
 
-use crate::cli::shared::act::NamedScopes;
+use crate::cli::shared::act::NarrowerScopes;
 use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession};
 
 /// Show results on the result pages and feeds; two publishers sign.
@@ -76,11 +76,11 @@ struct ScopeArgs {
 impl Act for Publish {
     const READS_FIGURES: bool = false;
 
-    fn named_scopes(&self) -> NamedScopes {
+    fn narrower_scopes(&self) -> NarrowerScopes {
         if self.lift_holds {
-            NamedScopes::Follow
+            NarrowerScopes::Override
         } else {
-            NamedScopes::Offer
+            NarrowerScopes::Ask
         }
     }
 
@@ -92,8 +92,8 @@ impl Act for Publish {
 impl Act for Hold {
     const READS_FIGURES: bool = false;
 
-    fn named_scopes(&self) -> NamedScopes {
-        NamedScopes::Follow
+    fn narrower_scopes(&self) -> NarrowerScopes {
+        NarrowerScopes::Override
     }
 
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
@@ -114,7 +114,7 @@ impl GateArgs {
 impl ScopeArgs {
     fn read(self, session: &SigningSession) -> Outcome<Scope> {
         match (self.county, self.unit) {
-            (Some(name), _) => county(session, &name).map(Scope::County),
+            (Some(name), _) => require_county(session, &name).map(Scope::County),
             (None, Some(unit)) => {
                 session.check_unit(&unit);
                 Ok(Scope::Unit(unit))
@@ -125,11 +125,11 @@ impl ScopeArgs {
 }
 
 /// The county that a person has named; fails with the similar names.
-pub(super) fn county(session: &SigningSession, name: &str) -> Outcome<CountyId> {
+pub(super) fn require_county(session: &SigningSession, name: &str) -> Outcome<CountyId> {
     county_in(session.election.latest().roster(), name)
 }
 
-/// As [`county`], for a command that signs nothing.
+/// As [`require_county`], for a command that signs nothing.
 pub(crate) fn county_in(roster: &Roster, name: &str) -> Outcome<CountyId> {
     find_county(roster, name).ok_or_else(|| {
         let labels: Vec<String> = roster.counties().map(county_label).collect();

@@ -8,7 +8,7 @@ use receipt::Leaf;
 use receipt::leaf::{Answered, CountAgain, Figures};
 
 use crate::cli::chair::sheet_file;
-use crate::cli::shared::leaf_name::{LeafName, leaf_name};
+use crate::cli::shared::leaf_name::{LeafName, parse_leaf_name};
 use crate::cli::shared::{
     Act, Failure, Outcome, ReasonFlag, SigningSession, current_report, evidence, remarks,
 };
@@ -34,7 +34,7 @@ pub(crate) struct Recanvass {
     #[arg(required_unless_present = "from")]
     sheet: Option<PathBuf>,
     /// Use the figures of this entry instead of a sheet: its number, its hash, or its receipt.
-    #[arg(long, value_name = "ENTRY", value_parser = leaf_name, conflicts_with = "sheet")]
+    #[arg(long, value_name = "ENTRY", value_parser = parse_leaf_name, conflicts_with = "sheet")]
     from: Option<LeafName>,
     #[command(flatten)]
     flags: RecountFlags,
@@ -122,7 +122,7 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
     };
     let unit = match known_unit {
         Some(unit) => unit,
-        None => sheet_file::unit_to_ask(session, leaf.unit().cloned()).await?,
+        None => sheet_file::require_unit(session, leaf.unit().cloned()).await?,
     };
     Ok((unit, worksheet))
 }

@@ -11,8 +11,8 @@ use merkle::{Hash, sha256};
 use note::b64;
 use serde::Serialize;
 
-use super::delivery::Delivery;
 use super::desk_failure;
+use super::uploader::Uploader;
 use crate::cli::on_network;
 use crate::cli::shared::{Failure, OrFail, Outcome, Output, ReadKeyFlag, Remote, files, warn};
 
@@ -67,8 +67,8 @@ impl RestoreData {
             }
             if let (Some(images), Some(card)) = (&self.images, &self.card_file) {
                 let connections = self.reader.connect(output, &self.remote.network)?;
-                let delivery = Delivery::open(card, &self.remote, connections).await?;
-                restore_photographs(&delivery, images, &mut counts).await?;
+                let uploader = Uploader::open(card, &self.remote, connections).await?;
+                restore_photographs(&uploader, images, &mut counts).await?;
             }
             Ok(counts)
         })?;
@@ -131,7 +131,7 @@ async fn resend_lists(desks: &Desks, list_files: &[PathBuf]) -> Outcome<usize> {
 
 /// Puts every new photograph of a folder into the queue.
 async fn restore_photographs(
-    delivery: &Delivery,
+    uploader: &Uploader,
     folder: &Path,
     counts: &mut RestoreCounts,
 ) -> Outcome<()> {
@@ -146,8 +146,8 @@ async fn restore_photographs(
         };
         let failure =
             |error: NotDone| desk_failure("headquarters did not accept a photograph", &error);
-        let is_known = delivery.has_report_of(&b64::encode_hash(&hash))
-            || delivery.desks.has_image(&hash).await.map_err(failure)?;
+        let is_known = uploader.has_report_with_image(&b64::encode_hash(&hash))
+            || uploader.desks.has_image(&hash).await.map_err(failure)?;
         if is_known {
             counts.known = counts.known.saturating_add(1);
             continue;
@@ -157,7 +157,7 @@ async fn restore_photographs(
             warn(&format!("`{name}` is damaged and was skipped"));
             continue;
         }
-        let upload = delivery.enqueue_photograph(restored_mail(&name, &bytes), &bytes);
+        let upload = uploader.enqueue_photograph(restored_mail(&name, &bytes), &bytes);
         upload.await.map_err(failure)?;
         counts.photographs = counts.photographs.saturating_add(1);
     }

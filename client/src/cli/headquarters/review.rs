@@ -7,7 +7,7 @@ use receipt::leaf::{Decision, FindingName};
 
 use crate::cli::shared::chosen_report::ChosenReport;
 use crate::cli::shared::current_report::{self, CurrentReport};
-use crate::cli::shared::leaf_name::{FoundLeaf, LeafName, leaf_name};
+use crate::cli::shared::leaf_name::{FoundLeaf, LeafName, parse_leaf_name};
 use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, describe, warn};
 
 /// Decide about a unit under review; one or two reviewers sign.
@@ -39,7 +39,7 @@ pub(crate) struct Review {
     #[arg(long, value_name = "CODE", num_args = 1.., value_delimiter = ',', value_parser = parse_code)]
     accept: Vec<FindingName>,
     /// Use the figures of this leaf: its number, its hash, or its receipt.
-    #[arg(long, value_name = "LEAF|RECEIPT", value_parser = leaf_name)]
+    #[arg(long, value_name = "LEAF|RECEIPT", value_parser = parse_leaf_name)]
     take: Option<LeafName>,
     /// Ask the chair; the reason is the question.
     #[arg(long)]

@@ -9,7 +9,7 @@ use receipt::Leaf;
 use receipt::leaf::{Earlier, KeyReference, Place, Role};
 
 use super::admit::is_named_after;
-use super::key::holder;
+use super::key::lookup;
 use crate::cli::shared::{
     Act, Failure, Outcome, ReasonFlag, SigningSession, files, key_card, warn,
 };
@@ -71,9 +71,10 @@ impl Act for Revoke {
 
 /// The oldest valid signing key of a card's holder.
 async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<KeyReference> {
-    let leaves = holder::fetch_leaves(session.output, session.connections.as_ref()).await;
+    let leaves = lookup::fetch_leaves(session.output, session.connections.as_ref()).await;
     let roles = [Role::Operator, Role::Reviewer, Role::Publisher];
-    let keys = roles.map(|role| holder::holders(&session.election, &leaves, &Place::Role(role)));
+    let keys =
+        roles.map(|role| lookup::current_keys(&session.election, &leaves, &Place::Role(role)));
     let is_of_card = |key: &KeyReference| is_named_after(&key.name, &session.election, number);
     let mut keys: Vec<KeyReference> = keys.into_iter().flatten().filter(is_of_card).collect();
     keys.sort_by_key(|key| {
@@ -102,8 +103,8 @@ async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<
 }
 
 async fn key_with_id(session: &SigningSession, id: KeyId) -> Outcome<KeyReference> {
-    let leaves = holder::fetch_leaves(session.output, session.connections.as_ref()).await;
-    let mut keys = holder::known_keys(&session.election, &leaves);
+    let leaves = lookup::fetch_leaves(session.output, session.connections.as_ref()).await;
+    let mut keys = lookup::known_keys(&session.election, &leaves);
     keys.retain(|key| key.id == id);
     match keys.split_first() {
         Some((key, others)) if others.iter().all(|other| other == key) => Ok(key.clone()),

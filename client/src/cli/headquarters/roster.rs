@@ -175,7 +175,7 @@ impl AddUnit {
     fn checked_unit(&self, session: &SigningSession) -> Outcome<Unit> {
         let kind = match (&self.county, self.pool.clone()) {
             (Some(county), _) => Kind::Precinct {
-                county: super::publish::county(session, county)?,
+                county: super::publish::require_county(session, county)?,
                 size: precinct_size(session, self.delegates, self.voters)?,
                 sheet: self.checked_sheet(session)?,
             },

@@ -102,16 +102,16 @@ fn read_acts(file: &Path) -> Outcome<Acts> {
     let notes = split_notes(&as_written(&bytes));
     let mut acts = notes.iter().map(|note| act(note));
     let first = acts.next().ok_or_else(not_a_note)??;
-    let named = acts.collect::<Outcome<Vec<PendingAct>>>()?;
+    let narrower = acts.collect::<Outcome<Vec<PendingAct>>>()?;
     // The signer is shown only the scopes of the others, so nothing else in them may differ.
     let kind_and_reason = |leaf: &Leaf| Some((leaf.kind(), effect::gate(leaf)?.reason.clone()));
     let is_like_first = |act: &PendingAct| {
         kind_and_reason(&act.leaf).is_some_and(|it| Some(it) == kind_and_reason(&first.leaf))
     };
-    if !named.iter().all(is_like_first) {
+    if !narrower.iter().all(is_like_first) {
         return Err(not_a_note().why("it has several notes of different acts"));
     }
-    Ok(Acts { first, named })
+    Ok(Acts { first, narrower })
 }
 
 /// Splits a file into notes. A note ends with its signature lines.
@@ -146,7 +146,7 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
         leaf,
         Leaf::Publish(_) | Leaf::Hold(_) | Leaf::Amend(_) | Leaf::Enrol(_)
     ) {
-        session.unlock_reader().await?;
+        session.unlock_read_key().await?;
     }
     certify::show_certified(session, leaf).await?;
     if let (Leaf::Submission(report), Some(connections)) = (leaf, session.live_connections())
@@ -160,7 +160,7 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
         "Sign and send it?"
     };
     let request = GetEffectRequest {
-        with_named: !acts.named.is_empty(),
+        with_named: !acts.narrower.is_empty(),
         ..GetEffectRequest::default()
     };
     let effect = session.effect_to_sign(leaf, request).await?;

@@ -19,8 +19,8 @@ pub(crate) trait Act: Args {
     const READS_FIGURES: bool = true;
 
     /// What becomes of counties and units that an earlier publish or hold has named.
-    fn named_scopes(&self) -> NamedScopes {
-        NamedScopes::Stay
+    fn narrower_scopes(&self) -> NarrowerScopes {
+        NarrowerScopes::Keep
     }
 
     /// Makes the leaf to sign. If a person needs more facts to decide, print them here.
@@ -29,13 +29,13 @@ pub(crate) trait Act: Args {
 
 /// What a publish or hold does about narrower scopes with the opposite decision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum NamedScopes {
+pub(crate) enum NarrowerScopes {
     /// They stay as they are.
-    Stay,
+    Keep,
     /// They stay, unless a person at the terminal chooses otherwise.
-    Offer,
+    Ask,
     /// The same act is signed for each of them.
-    Follow,
+    Override,
 }
 
 /// The flags of one act, and the flags that all acts share.
@@ -62,9 +62,9 @@ impl<A: Act> SignedAct<A> {
         on_network(async {
             let mut session = self.signers.open_locked(output).await?;
             if A::READS_FIGURES {
-                session.unlock_reader().await?;
+                session.unlock_read_key().await?;
             }
-            let scopes = self.act.named_scopes();
+            let scopes = self.act.narrower_scopes();
             let leaf = self.act.leaf(&session).await?;
             session.check_signers(&leaf, &[])?;
             let request = |with_named| GetEffectRequest {
@@ -72,9 +72,9 @@ impl<A: Act> SignedAct<A> {
                 is_new: true,
                 ..GetEffectRequest::default()
             };
-            let mut with_named = scopes == NamedScopes::Follow;
+            let mut with_named = scopes == NarrowerScopes::Override;
             let mut answer = session.effect_to_sign(&leaf, request(with_named)).await?;
-            if scopes == NamedScopes::Offer && ask_to_include_named(&session, answer.as_ref())? {
+            if scopes == NarrowerScopes::Ask && ask_to_override(&session, answer.as_ref())? {
                 with_named = true;
                 answer = session.effect_to_sign(&leaf, request(true)).await?;
             }
@@ -87,7 +87,7 @@ impl<A: Act> SignedAct<A> {
 }
 
 /// Asks whether to publish what was withheld by name too.
-fn ask_to_include_named(session: &SigningSession, answer: Option<&ActEffect>) -> Outcome<bool> {
+fn ask_to_override(session: &SigningSession, answer: Option<&ActEffect>) -> Outcome<bool> {
     let answer = answer.filter(|it| it.refusal.is_empty() && warnings::blocking(it).is_none());
     let exceptions = answer.iter().flat_map(|it| &it.exceptions);
     let names: Vec<String> = exceptions.map(ToString::to_string).collect();
@@ -130,10 +130,10 @@ fn pending_acts(
         Some(base_leaf) => PendingAct::from(leaf.naming(&LeafHash::from_hash(base_leaf))),
         None => leaf.into(),
     };
-    let named = scopes.into_iter().filter(|_| with_named);
-    let named = named.filter_map(|scope| act_for_scope(session, &leaf, scope));
+    let narrower = scopes.into_iter().filter(|_| with_named);
+    let narrower = narrower.filter_map(|scope| act_for_scope(session, &leaf, scope));
     Acts {
-        named: named.map(pending).collect(),
+        narrower: narrower.map(pending).collect(),
         first: pending(leaf),
     }
 }

@@ -1,4 +1,4 @@
-//! Flags that several verbs share. Each can be given by an environment variable.
+//! Flags that several commands share. Each can be given by an environment variable.
 
 use std::path::{Path, PathBuf};
 

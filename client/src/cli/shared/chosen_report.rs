@@ -5,14 +5,14 @@ use clap::Args;
 use merkle::LeafHash;
 
 use super::current_report::{self, CurrentReport};
-use super::leaf_name::{LeafName, leaf_name};
+use super::leaf_name::{LeafName, parse_leaf_name};
 use super::{Failure, Outcome, SigningSession, warn};
 
 /// The report that an act is about.
 #[derive(Debug, Args)]
 pub(crate) struct ChosenReport {
     /// The unit's current report: a leaf's number, hash or receipt. Without it, a node is asked.
-    #[arg(long, value_name = "LEAF|RECEIPT", value_parser = leaf_name)]
+    #[arg(long, value_name = "LEAF|RECEIPT", value_parser = parse_leaf_name)]
     of: Option<LeafName>,
 }
 

@@ -28,7 +28,7 @@ pub(crate) struct PendingAct {
 pub(crate) struct Acts {
     pub(crate) first: PendingAct,
     /// The same publish or hold for counties and units that an earlier act has named.
-    pub(crate) named: Vec<PendingAct>,
+    pub(crate) narrower: Vec<PendingAct>,
 }
 
 impl From<Leaf> for PendingAct {
@@ -41,7 +41,7 @@ impl From<Leaf> for PendingAct {
 impl Acts {
     /// The first act and the others.
     pub(crate) fn all(&self) -> impl Iterator<Item = &PendingAct> {
-        std::iter::once(&self.first).chain(&self.named)
+        std::iter::once(&self.first).chain(&self.narrower)
     }
 }
 
@@ -76,7 +76,7 @@ impl SigningSession {
         if !answer.as_ref().is_some_and(hides_totals) {
             return Ok(answer);
         }
-        self.unlock_reader().await?;
+        self.unlock_read_key().await?;
         let Some(connections) = self.live_connections() else {
             return Ok(answer);
         };
@@ -94,7 +94,7 @@ impl SigningSession {
     ) -> Outcome {
         let leaf = &acts.first.leaf;
         let mut signers = self.check_signers(leaf, &acts.first.signatures)?;
-        for act in &acts.named {
+        for act in &acts.narrower {
             self.check_signers(&act.leaf, &act.signatures)?;
         }
         let signer_count = answer.and_then(|it| usize::try_from(it.signers).ok());
@@ -140,7 +140,10 @@ impl SigningSession {
     fn describe(&self, acts: &Acts, answer: Option<&ActEffect>, wording: &Wording) -> Vec<String> {
         let leaf = &acts.first.leaf;
         let mut description = describe::leaf_lines(leaf, &self.election, wording);
-        let gates = acts.named.iter().filter_map(|act| effect::gate(&act.leaf));
+        let gates = acts
+            .narrower
+            .iter()
+            .filter_map(|act| effect::gate(&act.leaf));
         let names = gates.map(|gate| describe::scope(&self.election, &gate.scope, wording));
         let names: Vec<String> = names.collect();
         if !names.is_empty() {
@@ -256,16 +259,16 @@ impl SigningSession {
 
     /// Sends the first note, and then the others. The outcome is the first note's, with the others that have no receipt.
     async fn send_all(&self, notes: &[SignedNote]) -> Outcome<SendResult> {
-        let Some((first, named)) = notes.split_first() else {
+        let Some((first, narrower)) = notes.split_first() else {
             return Err(Failure::usage("there is nothing to send"));
         };
         let mut result = self.send(first).await?;
-        if named.is_empty() || result.refusal.is_some() {
+        if narrower.is_empty() || result.refusal.is_some() {
             return Ok(result);
         }
-        let count = named.len();
+        let count = narrower.len();
         if result.state == "waiting" {
-            for note in named {
+            for note in narrower {
                 send::save(&self.outbox, note)?;
             }
             result.add_line(&format!("{count} acts by name wait there too."));
@@ -273,7 +276,7 @@ impl SigningSession {
         }
         let quiet = self.output.with_quiet(true);
         self.output.say(&format!("sending {count} acts by name"));
-        let sends = stream::iter(named).map(|note| self.send_with_output(quiet, note));
+        let sends = stream::iter(narrower).map(|note| self.send_with_output(quiet, note));
         let mut outcomes = sends.buffered(MAX_IN_FLIGHT);
         let mut recorded = 0_usize;
         while let Some(outcome) = outcomes.next().await {
@@ -281,7 +284,7 @@ impl SigningSession {
             if outcome.exit == Exit::Done {
                 recorded = recorded.saturating_add(1);
             } else {
-                warn(&outcome.words);
+                warn(&outcome.message);
                 result.exit = outcome.exit;
             }
         }

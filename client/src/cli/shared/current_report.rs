@@ -21,7 +21,7 @@ pub(crate) struct CurrentReport {
     /// `received`, `verified` or `held`.
     pub(crate) state: String,
     /// Whether the publishers have released its figures.
-    pub(crate) released: bool,
+    pub(crate) is_published: bool,
     /// The open findings, which a review would settle.
     pub(crate) open_findings: Vec<v1::Finding>,
     /// The unit's other reports and records: each leaf, and its relation to the current report.
@@ -65,7 +65,7 @@ pub(crate) async fn find(
         hash,
         seq: head.seq,
         state: result.standing.clone(),
-        released: result.released,
+        is_published: result.released,
         open_findings: open.cloned().collect(),
         other_records: trace.beside,
         trail: trace.trail,
@@ -206,7 +206,7 @@ impl CurrentReport {
         for finding in &self.open_findings {
             lines.push(row("open", findings::describe(finding, &wording)));
         }
-        if self.released {
+        if self.is_published {
             lines.push(row("published", "yes"));
         }
         lines.join("\n")

@@ -45,7 +45,7 @@ pub(crate) fn other_record_text(code: &str) -> &str {
 }
 
 /// The person who has a precinct's key.
-pub(crate) const fn holder(slot: Slot) -> &'static str {
+pub(crate) const fn slot_holder(slot: Slot) -> &'static str {
     match slot {
         Slot::A => "the chair",
         Slot::B => "the chair's sealed spare",
@@ -303,7 +303,7 @@ impl Describer<'_> {
             Place::Slot { unit, slot } if self.wording.is_json() => {
                 format!("slot {slot} of {}", self.unit(unit))
             }
-            Place::Slot { unit, slot } => format!("{} of {}", holder(*slot), self.unit(unit)),
+            Place::Slot { unit, slot } => format!("{} of {}", slot_holder(*slot), self.unit(unit)),
             Place::Role(role) => format!("{} {role}", self.wording.pick("the role", "role")),
         };
         let verb = self.wording.pick("Add", "Enrol");

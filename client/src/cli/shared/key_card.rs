@@ -60,7 +60,7 @@ pub(crate) fn signer(output: Output, election: &Election, short_name: &str) -> O
         CardContent::Typed(card) => SignerKey::from_seed(name, card.seed),
     };
     let name = key.verifier().name();
-    let known_key = signers::known(election, name.as_str());
+    let known_key = signers::find_key(election, name.as_str());
     if known_key.is_some_and(|(known_key, _)| known_key == *key.verifier()) {
         return Ok(key);
     }
@@ -118,10 +118,10 @@ fn ask_chunks(echo: bool) -> Outcome<String> {
     let mut chunks: Vec<String> = Vec::new();
     // The first group determines how many groups follow.
     let mut form = None;
-    while chunks.len() < form.map_or(1, CardForm::groups) {
+    while chunks.len() < form.map_or(1, CardForm::chunk_count) {
         let number = chunks.len().saturating_add(1);
         let prompt = match form {
-            Some(form) => format!("group {number} of {}", form.groups()),
+            Some(form) => format!("group {number} of {}", form.chunk_count()),
             None => "group 1".to_owned(),
         };
         let validate = move |input: &String| match form {

@@ -31,7 +31,7 @@ pub(crate) struct FoundLeaf {
 }
 
 /// Parses the name of a leaf: a number, a hash, or else a file.
-pub(crate) fn leaf_name(text: &str) -> Result<LeafName, String> {
+pub(crate) fn parse_leaf_name(text: &str) -> Result<LeafName, String> {
     if let Some(index) = caucus::parse_number(text) {
         return Ok(LeafName::Index(index));
     }
@@ -150,13 +150,13 @@ mod tests {
 
     #[test]
     fn a_leaf_is_a_number_a_hash_or_a_file() {
-        assert_eq!(leaf_name("14"), Ok(LeafName::Index(14)));
+        assert_eq!(parse_leaf_name("14"), Ok(LeafName::Index(14)));
         let hash = LeafHash::from_hash(merkle::sha256(b"leaf"));
         let written = note::b64::encode_hash(hash.as_hash());
-        assert_eq!(leaf_name(&written), Ok(LeafName::Hash(hash)));
-        assert_eq!(leaf_name(&hash.to_hex()), Ok(LeafName::Hash(hash)));
+        assert_eq!(parse_leaf_name(&written), Ok(LeafName::Hash(hash)));
+        assert_eq!(parse_leaf_name(&hash.to_hex()), Ok(LeafName::Hash(hash)));
         let file = LeafName::Receipt(PathBuf::from("box/P-1.receipt"));
-        assert_eq!(leaf_name("box/P-1.receipt"), Ok(file));
-        assert!(leaf_name("").is_err());
+        assert_eq!(parse_leaf_name("box/P-1.receipt"), Ok(file));
+        assert!(parse_leaf_name("").is_err());
     }
 }

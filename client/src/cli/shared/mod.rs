@@ -20,7 +20,7 @@ pub(crate) mod findings;
 pub(crate) mod guessed_columns;
 pub(crate) mod installed;
 pub(crate) mod key_card;
-pub(crate) mod key_place;
+pub(crate) mod key_flags;
 pub(crate) mod leaf_name;
 pub(crate) mod listener;
 pub(crate) mod names;

@@ -159,7 +159,7 @@ fn ask_games(
         save(raw)?;
     }
     while let Award::TieToBreak(tie) = caucus::award(rules, unit, &counts) {
-        questions.say(&remarks::game_due(&tie));
+        questions.say(&remarks::game_due_text(&tie));
         let Some(game) = ask_game(questions, rules, &tie)? else {
             break;
         };

@@ -38,7 +38,7 @@ impl Passphrases {
         let mut last_error = None;
         for source in sources {
             let passphrase = read_passphrase(&source)?;
-            match load(path)?.open(Some(&passphrase)) {
+            match read_quietly(path)?.open(Some(&passphrase)) {
                 Ok(key) => return Ok(key),
                 Err(error @ keyfile::Error::WrongPassphrase { .. }) => last_error = Some(error),
                 Err(error) => return Err(failure(path, &error)),
@@ -173,13 +173,13 @@ fn new_salting() -> Salting {
 
 /// Reads a key file without decrypting it.
 pub(crate) fn read(path: &Path) -> Outcome<KeyFile> {
-    let file = load(path)?;
+    let file = read_quietly(path)?;
     warn_if_exposed(path, file.exposed());
     Ok(file)
 }
 
 /// As [`read`], without the warning.
-pub(crate) fn load(path: &Path) -> Outcome<KeyFile> {
+pub(crate) fn read_quietly(path: &Path) -> Outcome<KeyFile> {
     keyfile::read(path).map_err(|error| failure(path, &error))
 }
 
@@ -226,7 +226,7 @@ fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> Outcome<SecretKe
         let input = dialoguer::Password::new()
             .with_prompt(format!("passphrase of {}", file.verifier().name()))
             .interact()?;
-        let file = load(path)?;
+        let file = read_quietly(path)?;
         Ok(Passphrase::parse(&input).and_then(|passphrase| file.open(Some(&passphrase))))
     };
     for _ in 0..RETRIES {
@@ -267,8 +267,8 @@ pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> Failure {
                 .because(error)
                 .advise("check that the passphrase belongs to this key; `tally key show FILE` names the key")
         }
-        keyfile::Error::Plain(_)
-        | keyfile::Error::NotPublic(_)
+        keyfile::Error::BadPlainKey(_)
+        | keyfile::Error::BadPublicKey(_)
         | keyfile::Error::Damaged(_)
         | keyfile::Error::OtherKey { .. }
         | keyfile::Error::OtherKind { .. }

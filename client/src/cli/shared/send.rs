@@ -30,7 +30,7 @@ pub(crate) struct SendResult {
     pub(crate) state: &'static str,
     /// The text for people.
     #[serde(skip)]
-    pub(crate) words: String,
+    pub(crate) message: String,
     /// The exit of the command.
     #[serde(skip)]
     pub(crate) exit: Exit,
@@ -39,7 +39,7 @@ pub(crate) struct SendResult {
     pub(crate) refusal: Option<Refused>,
     /// The unit's current report, if this report contradicts it.
     #[serde(skip)]
-    pub(crate) contradicts: Option<Head>,
+    pub(crate) contradicted_report: Option<Head>,
 }
 
 impl SendResult {
@@ -60,21 +60,21 @@ impl SendResult {
                 .with("note", &file),
             entry: name.to_string(),
             state: "waiting",
-            words: format!("Not sent yet. It is safe here: {}", file.display()),
+            message: format!("Not sent yet. It is safe here: {}", file.display()),
             exit: Exit::NoAnswer,
             refusal: None,
-            contradicts: None,
+            contradicted_report: None,
         }
     }
 
     /// Appends a line to the text for people.
     pub(crate) fn add_line(&mut self, line: &str) {
-        self.words = format!("{}\n{line}", self.words);
+        self.message = format!("{}\n{line}", self.message);
     }
 
     /// Prints the outcome.
     pub(crate) fn print(&self, output: Output) -> Outcome {
-        output.result("tally.sent/v1", self, || self.words.clone())?;
+        output.result("tally.sent/v1", self, || self.message.clone())?;
         Ok(self.exit)
     }
 }
@@ -151,7 +151,7 @@ pub(crate) async fn deliver(
             {
                 let comparison =
                     rival::compare_attestation(&client, receipted.receipt.leaf()).await;
-                result.words.extend(comparison);
+                result.message.extend(comparison);
                 let night = super::effect::fetch_night_state(connections).await;
                 if night.is_none_or(|night| night.embargoed) {
                     result.add_line("The receipt contains what you signed. Share it only once the embargo has ended.");
@@ -203,7 +203,7 @@ fn receipted_result(
     };
     let nodes: Vec<&str> = proof.signers().iter().map(|it| it.id.as_str()).collect();
     SendResult {
-        words: format!(
+        message: format!(
             "{verdict}\n  leaf     {}\n  code     {}{paper_hint}\n  cosigned by {}\n  receipt  {}",
             proof.index(),
             proof.code(),
@@ -222,7 +222,7 @@ fn receipted_result(
             .with("attempts", receipted.attempts),
         state: "receipted",
         exit,
-        contradicts: receipted
+        contradicted_report: receipted
             .head
             .filter(|_| effect == Effect::Rival && exit == Exit::Conflict),
         ..result
@@ -261,7 +261,7 @@ fn refused_result(
         ""
     };
     SendResult {
-        words: format!(
+        message: format!(
             "Refused ({}): {}\n  now: {}\n  answered by {node}{suffix}; it stays in the outbox",
             refusal.code, refusal.message, refusal.advice,
         ),
@@ -297,7 +297,7 @@ fn pending_result(result: SendResult, not_yet: &NotYet, connections: &Connection
     facts = facts
         .with("state", state)
         .with("attempts", not_yet.attempts);
-    lines.push(result.words);
+    lines.push(result.message);
     for (node, error) in &not_yet.troubles {
         lines.push(format!("  {}: {error}", node_name(connections, *node)));
     }
@@ -305,7 +305,7 @@ fn pending_result(result: SendResult, not_yet: &NotYet, connections: &Connection
     SendResult {
         facts,
         state,
-        words: lines.join("\n"),
+        message: lines.join("\n"),
         ..result
     }
 }

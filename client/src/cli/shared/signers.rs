@@ -48,7 +48,7 @@ pub(crate) fn check(
     for line in signatures {
         // A key of the same name that was enrolled on the night has another id and is not in the
         // bundle.
-        let known_key = known(election, line.name.as_str());
+        let known_key = find_key(election, line.name.as_str());
         if let Some((key, holder)) = known_key.filter(|(key, _)| key.claims(line)) {
             if !key.verifies(&text, line) {
                 return Err(Failure::invalid(format!(
@@ -67,7 +67,7 @@ pub(crate) fn check(
             return Err(Failure::usage(format!("`{name}` would sign twice"))
                 .advise("the second person must sign with another key"));
         }
-        let holder = match known(election, name) {
+        let holder = match find_key(election, name) {
             Some((known, holder)) if known == *key.verifier() => Some(holder),
             Some(_) | None => {
                 slot_of(election, name).map(|(unit, slot)| Place::Slot { unit, slot })
@@ -122,7 +122,9 @@ fn check_allowed(
     }
     let owner = match holder {
         Place::Role(role) => format!("a key of role {role}"),
-        Place::Slot { unit, slot } => format!("the key of {} of {unit}", describe::holder(*slot)),
+        Place::Slot { unit, slot } => {
+            format!("the key of {} of {unit}", describe::slot_holder(*slot))
+        }
     };
     Err(Failure::usage(format!("`{name}` cannot sign this"))
         .why(format!("it is {owner}; {} may", required_text(required)))
@@ -143,7 +145,7 @@ fn required_text(required: &Signers) -> String {
 }
 
 /// Finds a key of the manifest or the roll by its name.
-pub(crate) fn known(election: &Election, name: &str) -> Option<(VerifierKey, Place)> {
+pub(crate) fn find_key(election: &Election, name: &str) -> Option<(VerifierKey, Place)> {
     let manifest = election.latest().manifest();
     let key_of_role = |role: Role| {
         let key = manifest

@@ -1,4 +1,4 @@
-//! Signs and sends an act: the flags that all acts share, the keys, and the single steps that `settle` puts in order.
+//! Signs and sends an act: the flags that all acts share, the keys, and the steps that `confirm_and_send` puts in order.
 //!
 //! The act is described in plain words before it is signed. If an act needs two signers, give two `--key` on one
 //! machine, or use `--sign-only` on the first machine and `tally sign` on the second.
@@ -101,7 +101,7 @@ impl Signers {
     /// Reads the keys and opens the election, for a command that reads figures.
     pub(crate) async fn open(self, output: Output) -> Outcome<SigningSession> {
         let mut session = self.open_locked(output).await?;
-        session.unlock_reader().await?;
+        session.unlock_read_key().await?;
         Ok(session)
     }
 
@@ -165,7 +165,7 @@ impl SigningSession {
     }
 
     /// Asks for the first key's passphrase if figures can only be read with it.
-    pub(crate) async fn unlock_reader(&mut self) -> Outcome<()> {
+    pub(crate) async fn unlock_read_key(&mut self) -> Outcome<()> {
         let is_locked = self.keys.first().is_some_and(SessionKey::is_locked);
         let may_need_key = is_locked && self.rules().embargo().is_some();
         let Some(connections) = self.live_connections().filter(|_| may_need_key) else {

@@ -18,10 +18,10 @@ const FORMAT_ADVICE: &str = "write a date and a time, such as `2028-01-31 19:00`
 
 /// A moment from a flag, a plan or an answer: `2028-01-31 19:00`, `Jan 31 2028 7pm -06:00`, or seconds since 1970.
 #[derive(Debug, Clone)]
-pub(crate) struct WrittenTime(Form);
+pub(crate) struct WrittenTime(TimeForm);
 
 #[derive(Debug, Clone)]
-enum Form {
+enum TimeForm {
     Exact(UnixSeconds),
     /// The time on a clock, and the clock's zone if the text names it.
     Civil(DateTime, Option<TimeZone>),
@@ -39,8 +39,8 @@ impl WrittenTime {
     /// The moment. `zone` applies if the text names none.
     pub(crate) fn resolve(&self, zone: &TimeZone) -> Outcome<UnixSeconds> {
         let (time, zone) = match &self.0 {
-            Form::Exact(seconds) => return Ok(*seconds),
-            Form::Civil(time, text_zone) => (*time, text_zone.as_ref().unwrap_or(zone)),
+            TimeForm::Exact(seconds) => return Ok(*seconds),
+            TimeForm::Civil(time, text_zone) => (*time, text_zone.as_ref().unwrap_or(zone)),
         };
         let unusable = |why: &str| {
             let what = format!("the time {} cannot be used", time.strftime("%F %H:%M"));
@@ -57,14 +57,14 @@ impl WrittenTime {
 
     /// Whether the moment depends on the zone that [`WrittenTime::resolve`] gets.
     pub(crate) fn needs_zone(&self) -> bool {
-        matches!(self.0, Form::Civil(_, None))
+        matches!(self.0, TimeForm::Civil(_, None))
     }
 
     /// The zone in which to show the moment: the one in the text, UTC for seconds, or else `zone`.
     pub(crate) fn zone_or(&self, zone: &TimeZone) -> TimeZone {
         match &self.0 {
-            Form::Exact(_) => TimeZone::UTC,
-            Form::Civil(_, text_zone) => text_zone.as_ref().unwrap_or(zone).clone(),
+            TimeForm::Exact(_) => TimeZone::UTC,
+            TimeForm::Civil(_, text_zone) => text_zone.as_ref().unwrap_or(zone).clone(),
         }
     }
 }
@@ -101,7 +101,7 @@ impl FromStr for WrittenTime {
     fn from_str(text: &str) -> Result<WrittenTime, String> {
         let text = text.trim();
         if let Ok(seconds) = text.parse() {
-            return Ok(WrittenTime(Form::Exact(UnixSeconds::new(seconds))));
+            return Ok(WrittenTime(TimeForm::Exact(UnixSeconds::new(seconds))));
         }
         let (clock, zone) = split_zone(text);
         let offset = zone.as_ref().and_then(|zone| zone.to_fixed_offset().ok());
@@ -109,9 +109,14 @@ impl FromStr for WrittenTime {
         if offset.is_some_and(|offset| offset < jiff::tz::offset(-12)) {
             return Err(FORMAT_ADVICE.to_owned());
         }
-        let civil = parse_date_time(clock).map(|time| Form::Civil(time, zone));
+        let civil = parse_date_time(clock).map(|time| TimeForm::Civil(time, zone));
         // The rarer forms of RFC 3339 and RFC 9557, such as fractions of a second.
-        let exact = || text.parse().ok().and_then(unix_seconds).map(Form::Exact);
+        let exact = || {
+            text.parse()
+                .ok()
+                .and_then(unix_seconds)
+                .map(TimeForm::Exact)
+        };
         civil.or_else(|why| exact().ok_or(why)).map(WrittenTime)
     }
 }

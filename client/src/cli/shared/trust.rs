@@ -64,11 +64,11 @@ pub(crate) fn open_at(
         .or_fail(Exit::Usage, format!("cannot read the bundle in `{name}`"))
         .advise("`tally election bundle DIR` fetches one from a node")?;
     let pinned = fingerprint.map_or(PinSource::FromBundle, |_| PinSource::Given);
-    let pin = fingerprint
+    let expected = fingerprint
         .or_else(|| bundle_fingerprint(&bundle))
         .ok_or_else(|| Failure::usage(format!("there is no manifest in `{name}`")))?;
     let what = format!("the bundle in `{name}` is not valid");
-    let election = Election::open(&bundle, pin)
+    let election = Election::open(&bundle, expected)
         .or_fail(Exit::Invalid, what)
         .advise("compare the fingerprint with the one published; fetch the bundle again")?;
     Ok(VerifiedElection {
@@ -97,7 +97,7 @@ pub(crate) async fn open_for_sending(
     let Remote { network, trust } = remote;
     trust.warn_if_short(output);
     let saved = saved_bundle(trust, outbox)?;
-    let pin = match (&saved, trust.fingerprint) {
+    let expected = match (&saved, trust.fingerprint) {
         (_, Some(fingerprint)) => fingerprint,
         (Some(opened), None) => Fingerprint::of(*opened.election.genesis()),
         (None, None) => {
@@ -114,9 +114,9 @@ pub(crate) async fn open_for_sending(
         other => other,
     };
     let connections = network.connect()?;
-    match bundle::fetch_to_keep(&connections, pin).await {
+    match bundle::fetch_to_keep(&connections, expected).await {
         Ok((bundle, election)) => {
-            save_bundle(&bundle, &pin, outbox);
+            save_bundle(&bundle, &expected, outbox);
             let opened = VerifiedElection {
                 bundle,
                 election: Arc::new(election),
@@ -192,7 +192,7 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
         return Failure::new(Exit::NoAnswer, format!("cannot {action}")).because(error);
     };
     if let Some(notice) = errors.iter().find_map(|(_, it)| it.embargo()) {
-        return embargoed(action, notice);
+        return embargo_failure(action, notice);
     }
     let is_reachable = errors.iter().any(|(_, node_error)| match node_error {
         Trouble::Unreachable(_) | Trouble::TimedOut => false,
@@ -218,7 +218,7 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
 }
 
 /// The failure if a node refuses figures that are under embargo.
-pub(crate) fn embargoed(action: &str, notice: &str) -> Failure {
+pub(crate) fn embargo_failure(action: &str, notice: &str) -> Failure {
     Failure::new(Exit::Refused, format!("cannot {action}: the figures are under embargo")).why(notice).advise(
         "wait for the release, or ask the nodes with a key in force: --read-key FILE, or --key where a command signs\n\
          readers and headquarters read everything, and campaigns nothing\n\

@@ -37,9 +37,9 @@ pub fn open(
     }
     let first_note = first_manifest(&manifests)
         .ok_or_else(|| wrong_file("manifest-1.note", "there is no first manifest"))?;
-    let pin = fingerprint.unwrap_or_else(|| Fingerprint::of(first_note.text_hash()));
+    let expected = fingerprint.unwrap_or_else(|| Fingerprint::of(first_note.text_hash()));
     let bundle = Bundle::from_files(files.into_values());
-    let election = Election::open(&with_leaf_indices(&bundle, &tree), pin)?;
+    let election = Election::open(&with_leaf_indices(&bundle, &tree), expected)?;
     for (name, receipt) in &receipts {
         judge(receipt.checkpoint(), &election)
             .map_err(|error| wrong_file(name, format!("its checkpoint is not valid: {error}")))?;

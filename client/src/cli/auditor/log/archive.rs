@@ -44,20 +44,25 @@ pub(crate) struct Archive {
 
 impl Archive {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        let pin = source::pin(&self.remote.trust, &self.folder)?;
+        let fingerprint = source::pin(&self.remote.trust, &self.folder)?;
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
         let is_secret = self.reader.reads_secrets(&self.remote.network).await;
         if is_secret {
             files::restrict_folder(&self.folder)?;
         }
-        let (archive, old_size) =
-            fill(&self.folder, &sources, pin, ActivationProof::ByReceipt).await?;
+        let (archive, old_size) = fill(
+            &self.folder,
+            &sources,
+            fingerprint,
+            ActivationProof::ByReceipt,
+        )
+        .await?;
         if let Some(zone) = time_zone::read(self.from.as_deref(), &self.remote.network).await {
             time_zone::write(&Folder::at(&self.folder), &zone).or_unwritable(&self.folder)?;
         }
         // The log is worth keeping even if this program cannot show its results.
-        let page = results_page::write(&Folder::at(&self.folder), pin);
+        let page = results_page::write(&Folder::at(&self.folder), fingerprint);
         if let Err(error) = &page {
             warn(&format!("the archive has no results page: {error}"));
         }
@@ -94,11 +99,11 @@ impl Archive {
 pub(in crate::cli) async fn fill(
     path: &Path,
     sources: &[Source],
-    pin: receipt::Fingerprint,
+    fingerprint: receipt::Fingerprint,
     proof: ActivationProof,
 ) -> Outcome<(LogArchive, u64)> {
     let folder = Folder::at(path);
-    let (bundle, election) = source::bundle(sources, pin, proof).await?;
+    let (bundle, election) = source::bundle(sources, fingerprint, proof).await?;
     let mut archive = LogArchive::open(folder.clone())
         .or_fail(Exit::Invalid, format!("`{}` is damaged", path.display()))
         .advise("archive into an empty folder")?;
@@ -109,7 +114,7 @@ pub(in crate::cli) async fn fill(
             Ok(Followed::Grown { .. } | Followed::Same { .. }) => {
                 archive
                     .write_bundle(&bundle, &election)
-                    .map_err(|error| source::failure(&folder, &source.name(), &error))?;
+                    .map_err(|error| source::archive_failure(&folder, &source.name(), &error))?;
                 return Ok((archive, old_size));
             }
             Ok(Followed::Nothing) => {
@@ -117,7 +122,7 @@ pub(in crate::cli) async fn fill(
                 failure = failure.why(format!("{}: no checkpoint yet", source.name()));
             }
             Err(error) => {
-                let source_failure = source::failure(&folder, &source.name(), &error);
+                let source_failure = source::archive_failure(&folder, &source.name(), &error);
                 if source_failure.exit != Exit::NoAnswer {
                     return Err(source_failure);
                 }

@@ -77,13 +77,13 @@ impl Documents<'_> {
 }
 
 /// Verifies the log in the folder, and writes the page with its published results.
-pub(super) fn write(folder: &Folder, pin: Fingerprint) -> Result<(), PageError> {
+pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), PageError> {
     let mut documents = Documents {
         folder,
         paths: HashSet::new(),
     };
     let mut write_all = || {
-        let (bundle, election) = packed::open(folder, Some(pin))?;
+        let (bundle, election) = packed::open(folder, Some(fingerprint))?;
         verify_and_read(folder, &bundle, &election, |verified, state| {
             let as_of = cosigned_at(&verified);
             write_documents(&mut documents, &View::new(state), as_of).map(|()| as_of)

@@ -50,8 +50,8 @@ pub(super) fn web_servers(addresses: &[String], network: &Network) -> Outcome<Ve
 /// The fingerprint to check a bundle against: the given one, else that of the bundle in `--bundle`, else that of the
 /// archive's bundle.
 pub(in crate::cli) fn pin(trust: &Trust, archive: &Path) -> Outcome<Fingerprint> {
-    if let Some(pin) = trust::pin(trust)? {
-        return Ok(pin);
+    if let Some(fingerprint) = trust::pin(trust)? {
+        return Ok(fingerprint);
     }
     let bundle_folder = Folder::at(archive).bundle();
     if !bundle_folder.is_dir() {
@@ -76,7 +76,7 @@ pub(in crate::cli) enum ActivationProof {
 /// The first bundle from these sources that is valid for the fingerprint.
 pub(in crate::cli) async fn bundle(
     sources: &[Source],
-    pin: Fingerprint,
+    fingerprint: Fingerprint,
     proof: ActivationProof,
 ) -> Outcome<(Bundle, Election)> {
     let mut failure = Failure::new(Exit::NoAnswer, "no source sent the election bundle");
@@ -88,13 +88,13 @@ pub(in crate::cli) async fn bundle(
                 continue;
             }
         };
-        match Election::open(&bundle, pin) {
+        match Election::open(&bundle, fingerprint) {
             Ok(election) => {
                 let (bundle, election) = source.shown(bundle, election).await;
                 let election = match proof {
                     ActivationProof::ByReceipt => election,
                     ActivationProof::ByReplay => {
-                        Election::open(&without_receipts(&bundle), pin).unwrap_or(election)
+                        Election::open(&without_receipts(&bundle), fingerprint).unwrap_or(election)
                     }
                 };
                 return Ok((bundle, election));
@@ -122,14 +122,14 @@ fn without_receipts(bundle: &Bundle) -> Bundle {
 }
 
 /// The failure if an archive was not written. If the log was forked, it saves both checkpoints as evidence.
-pub(super) fn failure(folder: &Folder, source: &str, error: &ArchiveError) -> Failure {
+pub(super) fn archive_failure(folder: &Folder, source: &str, error: &ArchiveError) -> Failure {
     let what = format!("the log of `{source}` was not archived");
     match error {
         ArchiveError::Source(Trouble::Misbehaved(_)) | ArchiveError::Checkpoint(_) => {
             Failure::invalid(what).because(error)
         }
         ArchiveError::Source(trouble) => match trouble.embargo() {
-            Some(notice) => trust::embargoed("fetch the log", notice),
+            Some(notice) => trust::embargo_failure("fetch the log", notice),
             None => Failure::new(Exit::NoAnswer, what).because(error),
         },
         ArchiveError::File(_) => Failure::invalid(what)

@@ -73,10 +73,16 @@ impl LogSource {
             return read(Path::new(folder), trust);
         }
         let temporary = source::temporary_folder()?;
-        let pin = source::pin(trust, temporary.path())?;
+        let fingerprint = source::pin(trust, temporary.path())?;
         let addresses: Vec<String> = self.from.iter().cloned().collect();
         let sources = source::sources(output, &addresses, &self.remote.network, &self.reader)?;
-        archive::fill(temporary.path(), &sources, pin, ActivationProof::ByReplay).await?;
+        archive::fill(
+            temporary.path(),
+            &sources,
+            fingerprint,
+            ActivationProof::ByReplay,
+        )
+        .await?;
         read(temporary.path(), trust)
     }
 }
@@ -213,8 +219,9 @@ pub(in crate::cli) fn election_of(folder: &Folder, trust: &Trust) -> Outcome<(Bu
         packed::open(folder, trust::pin(trust)?)
     } else {
         let saved = trust::open_folder(trust)?;
-        let pin = Fingerprint::of(*saved.election.genesis());
-        packed::open_with(folder, &saved.bundle, pin).map(|election| (saved.bundle, election))
+        let fingerprint = Fingerprint::of(*saved.election.genesis());
+        packed::open_with(folder, &saved.bundle, fingerprint)
+            .map(|election| (saved.bundle, election))
     };
     opened.map_err(|error| verify_failure(folder.path(), &error))
 }

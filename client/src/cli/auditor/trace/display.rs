@@ -192,7 +192,7 @@ impl TracedUnit {
 impl ReceiptState {
     fn to_text(&self) -> String {
         match self {
-            Self::NothingStands => {
+            Self::NoCurrentReport => {
                 "Receipt: none, because the precinct has no current report".to_owned()
             }
             Self::Pending => {
@@ -312,7 +312,9 @@ fn signer_name(key: &str) -> String {
     match key.split('/').collect::<Vec<_>>().as_slice() {
         [_, "hq", person] => (*person).to_owned(),
         [_, "person" | "desk", number, ..] => format!("card {number}"),
-        [_, _, slot] => (Slot::parse(slot).map_or(key, |slot| describe::holder(slot))).to_owned(),
+        [_, _, slot] => {
+            (Slot::parse(slot).map_or(key, |slot| describe::slot_holder(slot))).to_owned()
+        }
         _ => key.to_owned(),
     }
 }

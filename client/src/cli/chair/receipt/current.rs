@@ -43,15 +43,16 @@ struct CurrentReportAnswer {
     current_leaf_index: Option<u64>,
     /// Whether the log has lost the leaf, even if it was sent again.
     lost: bool,
-    stands: bool,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    standing: Option<String>,
+    #[serde(rename = "stands")]
+    is_current: bool,
+    #[serde(rename = "standing", skip_serializing_if = "Option::is_none")]
+    unit_state: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     head_leaf_index: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     head_seq: Option<u64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    beside: Option<String>,
+    #[serde(rename = "beside", skip_serializing_if = "Option::is_none")]
+    relation_to_current: Option<String>,
     /// Only a report can be replaced.
     #[serde(skip)]
     is_report: bool,
@@ -82,7 +83,7 @@ impl Current {
             found => found?,
         };
         let head = report.as_ref();
-        let stands =
+        let is_current =
             current_index.is_some() && head.is_some_and(|head| head.hash == receipt.leaf_hash());
         let relation_of = |head: &CurrentReport| {
             let mut records = head.other_records.iter();
@@ -95,15 +96,15 @@ impl Current {
             leaf_index: index,
             current_leaf_index: current_index,
             lost,
-            stands,
-            standing: head.map(|head| head.state.clone()),
+            is_current,
+            unit_state: head.map(|head| head.state.clone()),
             head_leaf_index: head.map(|head| head.leaf_index),
             head_seq: head.map(|head| head.seq),
-            beside: head.and_then(relation_of),
+            relation_to_current: head.and_then(relation_of),
             is_report: receipt.leaf().kind() == LeafKind::Submission,
         };
         output.result("tally.receipt-current/v1", &answer, || answer.to_text())?;
-        Ok(Exit::Conflict.unless(stands))
+        Ok(Exit::Conflict.unless(is_current))
     }
 }
 
@@ -140,9 +141,9 @@ impl CurrentReportAnswer {
             );
         };
         let old_index = self.old_index_text();
-        let status = match (self.stands, self.head_leaf_index, self.head_seq) {
+        let status = match (self.is_current, self.head_leaf_index, self.head_seq) {
             (true, Some(head), _) => {
-                let state = describe::state_text(self.standing.as_deref().unwrap_or("received"));
+                let state = describe::state_text(self.unit_state.as_deref().unwrap_or("received"));
                 return format!("CURRENT: leaf {head} counts for {unit}; it is {state}{old_index}");
             }
             (_, Some(head), Some(seq)) => {
@@ -155,7 +156,10 @@ impl CurrentReportAnswer {
             }
             (_, _, _) => format!("NO REPORT counts for {unit} now"),
         };
-        let relation = self.beside.as_ref().map(|it| format!(" ({it})"));
+        let relation = self
+            .relation_to_current
+            .as_ref()
+            .map(|it| format!(" ({it})"));
         let relation = relation.unwrap_or_default();
         format!("{status}; leaf {index} stays recorded{relation}{old_index}")
     }

@@ -15,7 +15,7 @@ use receipt::leaf::{Amendment, Enrol, Place, RosterChange, StatedReason, Voucher
 use receipt::{Leaf, VoucherCode};
 
 use super::cards::CardLayout;
-use super::{holder, paper};
+use super::{card_text, lookup};
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, SigningSession, amended, files};
 
@@ -98,7 +98,7 @@ impl AddedUnitCards {
         reason: &StatedReason,
     ) -> Outcome<Vec<(Leaf, Card)>> {
         let election = &session.election;
-        let unit_label = paper::unit_label(election.latest().roster(), unit);
+        let unit_label = card_text::unit_label(election.latest().roster(), unit);
         let pages = self.layout.addresses(election)?;
         let mut secrets = Vec::new();
         for slot in SLOTS {
@@ -111,7 +111,7 @@ impl AddedUnitCards {
                 replaces: None,
                 reason: reason.clone(),
             };
-            let card = paper::card(election, &unit_label, slot, &key, pages.as_ref());
+            let card = card_text::unit_card(election, &unit_label, slot, &key, pages.as_ref());
             secrets.push((Leaf::Enrol(enrol), card));
         }
         let codes: Vec<VoucherCode> = (0..self.vouchers).map(|_| telephone_code()).collect();
@@ -122,7 +122,10 @@ impl AddedUnitCards {
                 hashes: codes.iter().map(|code| code.hash(&unit.id)).collect(),
                 reason: reason.clone(),
             });
-            secrets.push((leaf, paper::vouchers(election, &unit_label, codes.iter())));
+            secrets.push((
+                leaf,
+                card_text::voucher_card(election, &unit_label, codes.iter()),
+            ));
         }
         Ok(secrets)
     }
@@ -142,10 +145,11 @@ async fn addition_act(
 ) -> Outcome<Option<Leaf>> {
     let amendment = Amendment::Add(unit.clone());
     if let Some(listed_unit) = session.unit(&unit.id).await {
-        let log = holder::fetch_leaves(session.output, session.live_connections()).await;
+        let log = lookup::fetch_leaves(session.output, session.live_connections()).await;
         let is_added = |leaf: &Leaf| matches!(leaf, Leaf::Roster(it) if it.amendment == amendment);
-        let has_key =
-            |slot| !holder::holders(&session.election, &log, &key_place(unit, slot)).is_empty();
+        let has_key = |slot| {
+            !lookup::current_keys(&session.election, &log, &key_place(unit, slot)).is_empty()
+        };
         let duplicate_id = Failure::usage(format!("`{}` is already on the roster", unit.id));
         return if SLOTS.into_iter().any(has_key) {
             Err(duplicate_id.why(format!("{} has a key already", listed_unit.name)).advise(format!(
@@ -229,7 +233,7 @@ async fn send(
 fn unfinished_advice(outcome: &SendResult, note_files: &[PathBuf]) -> String {
     format!(
         "{}\nDo not hand out the cards yet. Once the cause is fixed, send all their acts with\n  `{}`",
-        outcome.words,
+        outcome.message,
         sign_command(note_files)
     )
 }

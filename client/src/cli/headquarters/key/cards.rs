@@ -1,5 +1,5 @@
 //! Prints sealed cards with chairs' keys, and turns cards back into key files. The texts of the cards are in
-//! `paper.rs`.
+//! `card_text.rs`.
 
 use std::path::{Path, PathBuf};
 
@@ -10,7 +10,7 @@ use note::{KeyId, KeyName, SignerKey, VerifierKey};
 use pdf::Card;
 use receipt::Election;
 
-use super::paper;
+use super::card_text;
 use crate::cli::shared::card_addresses::{CardAddresses, SecondPages, web_address};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
@@ -157,17 +157,27 @@ impl KeyCards {
         unit: &Unit,
         pages: Option<&CardAddresses>,
     ) -> Outcome<Vec<Card>> {
-        let unit_label = paper::unit_label(election.latest().roster(), unit);
+        let unit_label = card_text::unit_label(election.latest().roster(), unit);
         let file = |extension| self.folder.join(format!("{}.{extension}", unit.id));
         let mut cards = Vec::new();
         for (slot, extension) in [(Slot::A, "key"), (Slot::B, "b.key"), (Slot::S, "s.key")] {
             let path = file(extension);
             let key = Passphrases::default().signer(output, &path)?;
             check_roll_key(election, &unit.id, slot, key.verifier(), &path)?;
-            cards.push(paper::card(election, &unit_label, slot, &key, pages));
+            cards.push(card_text::unit_card(
+                election,
+                &unit_label,
+                slot,
+                &key,
+                pages,
+            ));
         }
         let codes = files::read_text(&file("vouchers"))?;
-        cards.push(paper::vouchers(election, &unit_label, codes.lines()));
+        cards.push(card_text::voucher_card(
+            election,
+            &unit_label,
+            codes.lines(),
+        ));
         Ok(cards)
     }
 }

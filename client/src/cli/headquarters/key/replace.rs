@@ -16,11 +16,11 @@ use receipt::Leaf;
 use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Revoke, Role, StatedReason};
 
 use super::cards::CardLayout;
-use super::{holder, paper};
+use super::{card_text, lookup};
 use crate::cli::on_network;
 use crate::cli::shared::{
     Exit, Facts, Failure, Outcome, Output, Passphrases, ReasonFlag, Signers, SigningSession, files,
-    key_place, send, warn,
+    key_flags, send, warn,
 };
 
 const SCHEMA: &str = "tally.key-replaced/v1";
@@ -51,10 +51,10 @@ pub(crate) struct ReplaceKey {
     #[arg(long, conflicts_with = "role")]
     unit: Option<UnitId>,
     /// The slot: `a` for the chair, `b` for the sealed spare, `s` for the secretary.
-    #[arg(long, value_parser = key_place::slot, default_value = "a", conflicts_with = "role")]
+    #[arg(long, value_parser = key_flags::parse_slot, default_value = "a", conflicts_with = "role")]
     slot: Slot,
     /// The role of the old key: admin, observer, operator, publisher, registrar or reviewer.
-    #[arg(long, value_parser = key_place::role, required_unless_present = "unit", requires = "person")]
+    #[arg(long, value_parser = key_flags::parse_role, required_unless_present = "unit", requires = "person")]
     role: Option<Role>,
     /// The owner's name at headquarters.
     #[arg(long, value_name = "NAME", requires = "role")]
@@ -202,14 +202,14 @@ impl NewKeyFiles {
             Place::Slot { unit, slot } => {
                 let name = match session.unit(unit).await {
                     Some(listed_unit) => {
-                        paper::unit_label(election.latest().roster(), &listed_unit)
+                        card_text::unit_label(election.latest().roster(), &listed_unit)
                     }
                     None => unit.to_string(),
                 };
                 let pages = self.layout.addresses(election)?;
-                paper::card(election, &name, *slot, key, pages.as_ref())
+                card_text::unit_card(election, &name, *slot, key, pages.as_ref())
             }
-            Place::Role(role) => paper::role_card(election, *role, key),
+            Place::Role(role) => card_text::role_card(election, *role, key),
         };
         self.layout.draw(&[card]).map(Some)
     }
@@ -276,7 +276,7 @@ async fn send(session: &SigningSession, notes: &[SignedNote], facts: Facts) -> O
     let mut lines = vec![headline.to_owned()];
     lines.extend(facts.lines());
     for result in &results {
-        lines.push(format!("{}: {}", result.entry, result.words));
+        lines.push(format!("{}: {}", result.entry, result.message));
     }
     let mut exits = results.iter().map(|result| result.exit);
     let exit = exits.find(|exit| *exit != Exit::Done);
@@ -342,14 +342,14 @@ async fn current_key(
     name: &KeyName,
     is_stolen: bool,
 ) -> Outcome<Option<KeyReference>> {
-    let leaves = holder::fetch_leaves(session.output, session.connections.as_ref()).await;
-    let holders = holder::holders(&session.election, &leaves, place);
-    let has_name = |holder: &&KeyReference| holder.name == *name;
-    let matching_keys: Vec<&KeyReference> = holders.iter().filter(has_name).collect();
+    let leaves = lookup::fetch_leaves(session.output, session.connections.as_ref()).await;
+    let place_keys = lookup::current_keys(&session.election, &leaves, place);
+    let has_name = |key: &&KeyReference| key.name == *name;
+    let matching_keys: Vec<&KeyReference> = place_keys.iter().filter(has_name).collect();
     match (matching_keys.as_slice(), place) {
         ([key], _) => {
             if let Some(predecessor) =
-                holder::trusted_predecessor(&leaves, key).filter(|_| is_stolen)
+                lookup::trusted_predecessor(&leaves, key).filter(|_| is_stolen)
             {
                 let (new_id, old_id) = (key.id, predecessor.id);
                 warn(&format!(
@@ -364,7 +364,7 @@ async fn current_key(
             Ok(None)
         }
         ([], Place::Role(role)) => {
-            let names: Vec<&str> = holders.iter().map(|holder| holder.name.as_str()).collect();
+            let names: Vec<&str> = place_keys.iter().map(|key| key.name.as_str()).collect();
             Err(
                 Failure::usage(format!("`{name}` is not a key of role {role}"))
                     .why(format!("the role's keys are {}", names.join(", ")))

@@ -8,7 +8,7 @@ use mailbox::imap::{Mailbox, MailboxError};
 use mailbox::mail::unreadable;
 use serde::Serialize;
 
-use crate::cli::headquarters::delivery::Delivery;
+use crate::cli::headquarters::uploader::Uploader;
 use crate::cli::shared::warn;
 
 /// After so many failed attempts, which take at least five minutes, headquarters is told that the server does not
@@ -78,7 +78,7 @@ impl Poller {
     pub(super) async fn poll(
         &mut self,
         mailbox: &mut Mailbox,
-        delivery: &Delivery,
+        uploader: &Uploader,
     ) -> Result<(), PollError> {
         let uid_validity = mailbox.validity();
         let mut numbers = mailbox.untaken().await?;
@@ -91,13 +91,13 @@ impl Poller {
                 Ok(None) => continue,
                 Err(error) => {
                     if error.pause().is_none() {
-                        self.record_failure(key, &error, delivery).await?;
+                        self.record_failure(key, &error, uploader).await?;
                     }
                     return Err(error.into());
                 }
             };
             self.count_download(bytes.len());
-            let photographs = delivery.enqueue_message(&bytes).await?;
+            let photographs = uploader.enqueue_message(&bytes).await?;
             self.counts.messages = self.counts.messages.saturating_add(1);
             let photographs = u64::try_from(photographs).unwrap_or(u64::MAX);
             self.counts.photographs = self.counts.photographs.saturating_add(photographs);
@@ -105,7 +105,7 @@ impl Poller {
                 self.record_unmarked(key, error)?;
             }
         }
-        Ok(delivery.send_act(Act::Stay).await?)
+        Ok(uploader.send_act(Act::Stay).await?)
     }
 
     /// Records that headquarters has a message that the server has not marked. A server that cannot mark messages can
@@ -137,7 +137,7 @@ impl Poller {
         &mut self,
         key: MessageKey,
         error: &MailboxError,
-        delivery: &Delivery,
+        uploader: &Uploader,
     ) -> Result<(), NotDone> {
         let attempts = self.failure_counts.entry(key).or_default();
         *attempts = attempts.saturating_add(1);
@@ -146,7 +146,7 @@ impl Poller {
         }
         let (uid_validity, number) = key;
         let name = format!("message {number} of mailbox state {uid_validity}");
-        delivery
+        uploader
             .send_act(Act::Mail(undelivered_item(&name, error)))
             .await?;
         self.unmarked.insert(key);

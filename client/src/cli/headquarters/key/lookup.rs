@@ -10,13 +10,13 @@ use receipt::{Election, Leaf};
 use crate::cli::shared::{Output, amended};
 
 /// The keys of a place by the bundle and these leaves, in the order in which they were added.
-pub(in crate::cli::headquarters) fn holders(
+pub(in crate::cli::headquarters) fn current_keys(
     election: &Election,
     leaves: &[Leaf],
     place: &Place,
 ) -> Vec<KeyReference> {
     let latest = election.latest();
-    let mut holders: Vec<KeyReference> = match place {
+    let mut place_keys: Vec<KeyReference> = match place {
         Place::Slot { unit, slot } => {
             let key = latest.chair_key(unit, *slot);
             key.iter().map(KeyReference::from).collect()
@@ -31,14 +31,14 @@ pub(in crate::cli::headquarters) fn holders(
             && enrol.place == *place
         {
             let new_key = KeyReference::from(&enrol.key);
-            holders.retain(|holder| Some(holder) != enrol.replaces.as_ref() && *holder != new_key);
-            holders.push(new_key);
+            place_keys.retain(|key| Some(key) != enrol.replaces.as_ref() && *key != new_key);
+            place_keys.push(new_key);
         }
         if let Leaf::Revoke(revoke) = leaf {
-            holders.retain(|holder| *holder != revoke.key);
+            place_keys.retain(|key| *key != revoke.key);
         }
     }
-    holders
+    place_keys
 }
 
 /// The keys of the bundle, and those that these leaves enrol or replace.

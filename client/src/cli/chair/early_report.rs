@@ -9,7 +9,7 @@ use receipt::ElectionKind;
 use crate::cli::shared::{Outcome, SigningSession, warn};
 
 /// Goes on if the election is open by the nodes' clocks, if no node answers, or if the person insists.
-pub(super) async fn check(session: &SigningSession) -> Outcome<()> {
+pub(super) async fn confirm_if_early(session: &SigningSession) -> Outcome<()> {
     let opens = session.election.latest().manifest().opens;
     let is_live = session.election.kind() == ElectionKind::Live;
     let Some(connections) = session.live_connections().filter(|_| is_live) else {

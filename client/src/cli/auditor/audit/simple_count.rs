@@ -13,7 +13,7 @@ use crate::cli::shared::{
 };
 
 /// Whether a file is one state of a simple count.
-pub(super) fn is_state(file: &Path) -> bool {
+pub(super) fn is_state_file(file: &Path) -> bool {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
     name.starts_with("votes-") && has_vote_files(folder_of(file)) || is_vote_file(file)
 }

@@ -4,12 +4,12 @@ use caucus::Slot;
 use receipt::leaf::Role;
 
 /// Parses a slot's letter.
-pub(crate) fn slot(text: &str) -> Result<Slot, String> {
+pub(crate) fn parse_slot(text: &str) -> Result<Slot, String> {
     Slot::parse(text).ok_or_else(|| "a slot is a, b or s".to_owned())
 }
 
 /// Parses a role that can be enrolled.
-pub(crate) fn role(text: &str) -> Result<Role, String> {
+pub(crate) fn parse_role(text: &str) -> Result<Role, String> {
     Role::parse(text)
         .filter(|role| *role != Role::Authority)
         .ok_or_else(|| {

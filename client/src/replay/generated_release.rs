@@ -10,27 +10,27 @@ use caucus::{FindingCode, Roster};
 use receipt::Leaf;
 use receipt::leaf::{Answered, Close, Decision, Earlier, KeyReference, Revoke, Role, Scope};
 
-use super::night::{Change, Player, reason};
+use super::generator::{Change, Generator, reason};
 use super::sheets::with_extra_voter;
 use super::{Desk, Error, amendments};
 
 /// Records the generated release at a desk where the units of `roster` have reported.
 pub fn seventh(desk: &mut Desk<'_>, roster: &Roster, seed: u64) -> Result<(), Error> {
-    let mut player = Player::new(desk, roster, seed);
-    player.correct_reports()?;
-    player.send_second_entries()?;
-    player.review_reports()?;
-    player.void_wrong_report()?;
-    player.dispute_and_recount()?;
-    player.replace_keys()?;
-    amendments::play_all(&mut player)?;
-    player.publish_and_close()
+    let mut generator = Generator::new(desk, roster, seed);
+    generator.correct_reports()?;
+    generator.send_second_entries()?;
+    generator.review_reports()?;
+    generator.void_wrong_report()?;
+    generator.dispute_and_recount()?;
+    generator.replace_keys()?;
+    amendments::record_all(&mut generator)?;
+    generator.publish_and_close()
 }
 
-impl Player<'_, '_> {
+impl Generator<'_, '_> {
     /// A chair corrects a precinct, and another chair a satellite, which changes its whole pool.
     fn correct_reports(&mut self) -> Result<(), Error> {
-        for unit in [self.precinct()?, self.satellite()?] {
+        for unit in [self.next_precinct()?, self.next_satellite()?] {
             self.correct("a correction", &unit)?;
         }
         Ok(())
@@ -38,37 +38,37 @@ impl Player<'_, '_> {
 
     /// The same unit by a second channel, with the same figures and with others.
     fn send_second_entries(&mut self) -> Result<(), Error> {
-        let unit = self.precinct()?;
+        let unit = self.next_precinct()?;
         self.report_by_phone("the same by telephone", &unit, Change::None)?;
-        let unit = self.precinct()?;
-        self.report_by_phone("other figures by telephone", &unit, Change::OneMore)?;
+        let unit = self.next_precinct()?;
+        self.report_by_phone("other figures by telephone", &unit, Change::ExtraVoter)?;
 
-        let unit = self.precinct()?;
+        let unit = self.next_precinct()?;
         let operator = self.desk.keys.one(Role::Operator)?;
         self.attest("a photograph keyed again", &unit, operator, Change::None)?;
-        let unit = self.precinct()?;
+        let unit = self.next_precinct()?;
         let secretary = &self.desk.keys.unit(&unit)?.s;
         self.attest("the secretary's record", &unit, secretary, Change::None)?;
         // Another person's record differs, and headquarters decides that the chair is right.
-        let unit = self.precinct()?;
-        self.attest("another photograph", &unit, operator, Change::OneMore)?;
+        let unit = self.next_precinct()?;
+        self.attest("another photograph", &unit, operator, Change::ExtraVoter)?;
         self.accept(&unit, FindingCode::AttestDiffers)
     }
 
     /// A reviewer accepts another record, asks a question, and puts a unit under review.
     fn review_reports(&mut self) -> Result<(), Error> {
-        let unit = self.precinct()?;
+        let unit = self.next_precinct()?;
         let rival = self.report_by_paper("other figures from paper", &unit)?;
         self.review("a rival taken", &unit, Decision::Take(rival), Vec::new())?;
-        let unit = self.precinct()?;
+        let unit = self.next_precinct()?;
         self.review("a question", &unit, Decision::Ask, Vec::new())?;
-        let unit = self.precinct()?;
+        let unit = self.next_precinct()?;
         self.review("held by a reviewer", &unit, Decision::Hold, Vec::new())
     }
 
     /// A report under a wrong unit is voided and replaced by the right one, which is sent twice.
     fn void_wrong_report(&mut self) -> Result<(), Error> {
-        let (unit, other_unit) = (self.precinct()?, self.precinct()?);
+        let (unit, other_unit) = (self.next_precinct()?, self.next_precinct()?);
         let right_sheet = self.sheet(&unit)?;
         let wrong_sheet = self.sheet(&other_unit)?;
         let key = &self.desk.keys.unit(&unit)?.a;
@@ -85,31 +85,31 @@ impl Player<'_, '_> {
 
     /// Disputes with and without effect, and recounts by the party.
     fn dispute_and_recount(&mut self) -> Result<(), Error> {
-        let unit = self.precinct()?;
+        let unit = self.next_precinct()?;
         self.dispute("a dispute left open", &unit)?;
-        let unit = self.precinct()?;
+        let unit = self.next_precinct()?;
         let dispute = self.dispute("a dispute", &unit)?;
         self.answer(dispute, Answered::No)?;
 
-        let unit = self.precinct()?;
+        let unit = self.next_precinct()?;
         let dispute = self.dispute("a dispute", &unit)?;
         self.answer(dispute, Answered::Yes)?;
-        self.count_again("a recanvass adopted", &unit, Answered::Yes, Leaf::Recanvass)?;
-        let unit = self.precinct()?;
-        self.count_again("a recanvass noted", &unit, Answered::No, Leaf::Recanvass)?;
-        let unit = self.precinct()?;
-        self.count_again("a recount adopted", &unit, Answered::Yes, Leaf::Recount)
+        self.recount("a recanvass adopted", &unit, Answered::Yes, Leaf::Recanvass)?;
+        let unit = self.next_precinct()?;
+        self.recount("a recanvass noted", &unit, Answered::No, Leaf::Recanvass)?;
+        let unit = self.next_precinct()?;
+        self.recount("a recount adopted", &unit, Answered::Yes, Leaf::Recount)
     }
 
     /// A sealed spare is used and the chair's key is enrolled again; another key was stolen.
     fn replace_keys(&mut self) -> Result<(), Error> {
-        let unit = self.precinct()?;
+        let unit = self.next_precinct()?;
         let keys = self.desk.keys.unit(&unit)?;
         let sheet = with_extra_voter(&self.sheet(&unit)?);
         self.submit("the spare key's report", &unit, &[&keys.b], sheet)?;
         self.enrol(&unit, &keys.a)?;
 
-        let unit = self.precinct()?;
+        let unit = self.next_precinct()?;
         let key = KeyReference::from(self.desk.keys.unit(&unit)?.a.verifier());
         let registrars = self.desk.keys.two(Role::Registrar)?;
         self.desk.record("a stolen key", &registrars, |header| {
@@ -126,14 +126,14 @@ impl Player<'_, '_> {
     /// Results are shown, and one county's are withheld. A published unit is corrected. A unit whose
     /// report was voided reports after the close.
     fn publish_and_close(&mut self) -> Result<(), Error> {
-        let late_unit = self.precinct()?;
+        let late_unit = self.next_precinct()?;
         let sheet = self.sheet(&late_unit)?;
         self.void("reported by a stranger", &late_unit)?;
-        self.gate("results shown", Scope::All, Leaf::Publish)?;
-        let unit = self.precinct()?;
+        self.publish_or_hold("results shown", Scope::All, Leaf::Publish)?;
+        let unit = self.next_precinct()?;
         self.correct("a correction after publication", &unit)?;
         if let Some(county) = self.county_of(&unit) {
-            self.gate("a county held back", Scope::County(county), Leaf::Hold)?;
+            self.publish_or_hold("a county held back", Scope::County(county), Leaf::Hold)?;
         }
         let publishers = self.desk.keys.two(Role::Publisher)?;
         self.desk.record("the close", &publishers, |header| {

@@ -20,7 +20,7 @@ use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Remote, secrets, trust};
 const MAILBOX_PIN: &str = "0000";
 
 /// A signed-in connection to headquarters.
-pub(super) struct Delivery {
+pub(super) struct Uploader {
     pub(super) desks: Desks,
     pub(super) election: Arc<Election>,
     session: Session,
@@ -29,7 +29,7 @@ pub(super) struct Delivery {
     reported_hashes: BTreeSet<String>,
 }
 
-impl Delivery {
+impl Uploader {
     /// Signs in with the card in this file. Under an embargo, `connections` need a key to read a recovered log.
     pub(super) async fn open(
         card: &Path,
@@ -101,7 +101,7 @@ impl Delivery {
     }
 
     /// Whether the log has the sheet on this photograph. `image` is the photograph's hash in base64.
-    pub(super) fn has_report_of(&self, image: &str) -> bool {
+    pub(super) fn has_report_with_image(&self, image: &str) -> bool {
         self.reported_hashes.contains(image)
     }
 
@@ -110,7 +110,7 @@ impl Delivery {
         let mut images = parsed.mail.images.iter();
         !parsed.images.is_empty()
             && parsed.mail.remarks.is_empty()
-            && images.all(|image| self.has_report_of(&image.hash))
+            && images.all(|image| self.has_report_with_image(&image.hash))
     }
 
     /// Puts an item into the queue. Returns the reason if headquarters refuses it as malformed.

@@ -17,7 +17,7 @@ use super::{Desk, Error};
 
 /// The desk, and the units that no act has changed yet.
 #[derive(Debug)]
-pub(super) struct Player<'d, 'k> {
+pub(super) struct Generator<'d, 'k> {
     pub(super) desk: &'d mut Desk<'k>,
     pub(super) roster: &'d Roster,
     precincts: IntoIter<UnitId>,
@@ -28,10 +28,10 @@ pub(super) struct Player<'d, 'k> {
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Change {
     None,
-    OneMore,
+    ExtraVoter,
 }
 
-impl<'d, 'k> Player<'d, 'k> {
+impl<'d, 'k> Generator<'d, 'k> {
     /// Takes all units of `roster`, which must have reported, in an order that depends on the seed.
     pub(super) fn new(desk: &'d mut Desk<'k>, roster: &'d Roster, seed: u64) -> Self {
         let shuffled_units = |satellite: bool| {
@@ -43,7 +43,7 @@ impl<'d, 'k> Player<'d, 'k> {
             units.sort_by_cached_key(|unit| sha256(format!("{seed} {unit}").as_bytes()));
             units.into_iter()
         };
-        Player {
+        Generator {
             roster,
             precincts: shuffled_units(false),
             satellites: shuffled_units(true),
@@ -51,12 +51,12 @@ impl<'d, 'k> Player<'d, 'k> {
         }
     }
 
-    pub(super) fn precinct(&mut self) -> Result<UnitId, Error> {
-        self.draw_unit(|player| player.precincts.next())
+    pub(super) fn next_precinct(&mut self) -> Result<UnitId, Error> {
+        self.draw_unit(|generator| generator.precincts.next())
     }
 
-    pub(super) fn satellite(&mut self) -> Result<UnitId, Error> {
-        self.draw_unit(|player| player.satellites.next())
+    pub(super) fn next_satellite(&mut self) -> Result<UnitId, Error> {
+        self.draw_unit(|generator| generator.satellites.next())
     }
 
     /// The next unit with more than 20 people in the final alignment.
@@ -89,7 +89,7 @@ impl<'d, 'k> Player<'d, 'k> {
         let sheet = self.sheet(unit)?;
         Ok(match change {
             Change::None => sheet,
-            Change::OneMore => with_extra_voter(&sheet),
+            Change::ExtraVoter => with_extra_voter(&sheet),
         })
     }
 
@@ -144,7 +144,7 @@ impl<'d, 'k> Player<'d, 'k> {
         what: &'static str,
         unit: &UnitId,
     ) -> Result<LeafHash, Error> {
-        let sheet = self.changed_sheet(unit, Change::OneMore)?;
+        let sheet = self.changed_sheet(unit, Change::ExtraVoter)?;
         let operators = self.desk.keys.two(Role::Operator)?;
         let outcome = self.desk.record(what, &operators, |header| {
             let mut report = first_report(header, unit, sheet);
@@ -247,14 +247,14 @@ impl<'d, 'k> Player<'d, 'k> {
         Ok(())
     }
 
-    pub(super) fn count_again(
+    pub(super) fn recount(
         &mut self,
         what: &'static str,
         unit: &UnitId,
         adopt: Answered,
         make_leaf: impl Fn(Box<CountAgain>) -> Leaf,
     ) -> Result<(), Error> {
-        let sheet = self.changed_sheet(unit, Change::OneMore)?;
+        let sheet = self.changed_sheet(unit, Change::ExtraVoter)?;
         let reviewers = self.desk.keys.two(Role::Reviewer)?;
         self.desk.record(what, &reviewers, |header| {
             make_leaf(Box::new(CountAgain {
@@ -285,7 +285,7 @@ impl<'d, 'k> Player<'d, 'k> {
         Ok(())
     }
 
-    pub(super) fn gate(
+    pub(super) fn publish_or_hold(
         &mut self,
         what: &'static str,
         scope: Scope,

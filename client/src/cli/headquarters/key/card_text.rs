@@ -26,7 +26,7 @@ pub(super) fn unit_label(roster: &Roster, unit: &Unit) -> String {
 }
 
 /// The card of one key.
-pub(super) fn card(
+pub(super) fn unit_card(
     election: &Election,
     label: &str,
     slot: Slot,
@@ -75,7 +75,7 @@ pub(super) fn card(
         card.second = pages.second_code("/report", link);
         contacts.push(("page / página".to_owned(), chair::address_of(&pages.first)));
     }
-    contacts.push(telephone(election));
+    contacts.push(telephone_fact(election));
     // The facts that a chair needs on the night come before those that a program asks for.
     card.facts.splice(1..1, contacts);
     card
@@ -83,7 +83,7 @@ pub(super) fn card(
 
 /// Headquarters' telephone number. If the election has none, there is a line to write it on before the envelope is
 /// sealed.
-fn telephone(election: &Election) -> (String, String) {
+fn telephone_fact(election: &Election) -> (String, String) {
     let number = election.latest().rules().telephone();
     let number = number.map_or_else(|| "_".repeat(24), ToString::to_string);
     ("headquarters / sede, tel.".to_owned(), number)
@@ -138,7 +138,7 @@ fn key_card(
 
 /// The sheet with a unit's vouchers. They are read aloud, so they are printed in groups of three, like telephone
 /// numbers and unlike keys.
-pub(super) fn vouchers(
+pub(super) fn voucher_card(
     election: &Election,
     label: &str,
     codes: impl Iterator<Item = impl ToString>,
@@ -156,7 +156,7 @@ pub(super) fn vouchers(
         notice: Some(notice),
         facts: vec![
             ("unit / precinto".to_owned(), label.to_owned()),
-            telephone(election),
+            telephone_fact(election),
             ("election / elección".to_owned(), election.id().to_string()),
         ],
         scan: None,
