@@ -4,7 +4,7 @@ use headquarters::{ChairList, DeskRequest, ListedChair};
 use note::{NoteError, SignerKey, b64};
 use receipt::Election;
 
-use super::signed_in_parts;
+use super::sign_as_lists;
 
 /// The list in signed parts. `time` is the nodes' time in Unix milliseconds ([`Desk::time`](headquarters::Desk::time)).
 pub fn chair_lists(
@@ -19,6 +19,6 @@ pub fn chair_lists(
         time,
         chairs,
     };
-    let notes = signed_in_parts(chairs, make_list, registrar)?.into_iter();
+    let notes = sign_as_lists(chairs, make_list, registrar)?.into_iter();
     Ok(notes.map(|note| DeskRequest::Chairs { note }).collect())
 }

@@ -1,20 +1,20 @@
 //! Headquarters from outside: its desks, its cards, and the requests of chairs.
 //!
 //! ```text
-//! lib       the desks of any node over HTTPS
-//! staff     the people who work there: their cards, and the registrars' lists that make cards valid
-//! session   a person or a program that is signed in
-//! offers    the signing keys that wait for registrars, as a majority of the nodes names them
-//! requests  the requests of chairs, signed with their keys
-//! chairs    the chairs' phone list, signed by a registrar
-//! readiness the checklist before the night
-//! reported  the photographs whose sheets are in the log
+//! lib              the desks of any node over HTTPS
+//! staff            the people who work there: their cards, and the registrars' lists that make cards valid
+//! session          a person or a program that is signed in
+//! offers           the signing keys that wait for registrars, as a majority of the nodes names them
+//! requests         the requests of chairs, signed with their keys
+//! chairs           the chairs' phone list, signed by a registrar
+//! readiness        the checklist before the night
+//! reported_images  the photographs whose sheets are in the log
 //! ```
 
 mod chairs;
 pub mod offers;
 mod readiness;
-mod reported;
+mod reported_images;
 mod requests;
 mod session;
 mod staff;
@@ -33,7 +33,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
 pub use chairs::chair_lists;
-pub use reported::{images_of, reported_images};
+pub use reported_images::{images_of, reported_images};
 pub use requests::{call_question, request};
 pub use session::Session;
 pub use staff::{Card, enrolment_leaf, notes_of, notes_with_keys};
@@ -322,7 +322,7 @@ fn sign_note(request: &impl Signable, key: &SignerKey) -> Result<String, NoteErr
 const MAX_LIST_BYTES: usize = 7_500;
 
 /// Signs items as lists that each fit into a note. Without items there is one empty list.
-fn signed_in_parts<T: Clone, S: Signable>(
+fn sign_as_lists<T: Clone, S: Signable>(
     items: Vec<T>,
     make_list: impl Fn(Vec<T>) -> S,
     key: &SignerKey,

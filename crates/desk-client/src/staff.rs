@@ -10,7 +10,7 @@ use note::{NoteError, SignerKey, VerifierKey, b64};
 use receipt::leaf::{Enrol, Place, StatedReason};
 use receipt::{Election, Header, Leaf, VoucherCode};
 
-use super::{sign_note, signed_in_parts};
+use super::{sign_as_lists, sign_note};
 
 /// A person's card. Its code is a secret until the person has signed in with it and chosen a PIN.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -131,6 +131,6 @@ fn signed_lists(
         time,
         people,
     };
-    let notes = signed_in_parts(people, make_list, registrar)?.into_iter();
+    let notes = sign_as_lists(people, make_list, registrar)?.into_iter();
     Ok(notes.map(|note| DeskRequest::Staff { note }).collect())
 }

@@ -2,7 +2,7 @@
 //! an inventory of its contents.
 //!
 //! ```text
-//! frame      the ustar format with fixed settings: every byte follows from name and size
+//! tar        the ustar format with fixed settings: every byte follows from name and size
 //! inventory  the first file in it: which log, up to which leaf, every other file with its hash
 //! write      packs a folder into one file, durably
 //! read       checks one file byte by byte, and can unpack it into a folder
@@ -23,9 +23,9 @@
 //! directly. The file contains no secrets: every node publishes the same data. [`crate::log::verify`]
 //! checks whether the log in it is valid.
 
-mod frame;
 mod inventory;
 mod read;
+mod tar;
 mod write;
 
 use std::io;
@@ -35,7 +35,7 @@ pub use inventory::{INVENTORY, Inventory, Item};
 pub use read::{Damage, Keep, ReadError, read, read_inventory};
 pub use write::{Facts, WriteError, write};
 
-pub use frame::archive;
+pub use tar::archive;
 
 /// An operation on a file or a folder failed.
 #[derive(Debug, thiserror::Error)]

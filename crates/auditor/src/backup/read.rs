@@ -11,8 +11,8 @@ use client_core::disk::Directory;
 use flate2::bufread::MultiGzDecoder;
 use merkle::sha256;
 
-use super::frame::{self, BLOCK};
 use super::inventory::{INVENTORY, Inventory, Item};
+use super::tar::{self, BLOCK};
 use super::{DiskError, with_path};
 
 /// The largest inventory: that of a hundred million leaves.
@@ -83,8 +83,8 @@ pub fn read(file: &Path, keep: Keep<'_>) -> Result<Inventory, ReadError> {
             }
         }
     }
-    let trailer = reader.read_bytes(TRAILER_NAME, frame::TRAILER.len())?;
-    if trailer != frame::TRAILER {
+    let trailer = reader.read_bytes(TRAILER_NAME, tar::TRAILER.len())?;
+    if trailer != tar::TRAILER {
         return Err(damaged(TRAILER_NAME, Damage::Contents));
     }
     let mut extra_bytes = Vec::new();
@@ -158,14 +158,14 @@ impl<'p> Reader<'p> {
     /// The size in the next header, which must be the header of this part.
     fn header(&mut self, name: &str, size: Option<u64>) -> Result<u64, ReadError> {
         let block = self.read_bytes(name, BLOCK)?;
-        frame::parse_size(&block, name)
+        tar::parse_size(&block, name)
             .filter(|stored| size.is_none_or(|size| size == *stored))
             .ok_or_else(|| damaged(name, Damage::Header))
     }
 
     fn contents(&mut self, name: &str, size: u64) -> Result<Vec<u8>, ReadError> {
         let bytes = self.read_bytes(name, usize::try_from(size).unwrap_or(usize::MAX))?;
-        let padding = self.read_bytes(name, frame::padding(size))?;
+        let padding = self.read_bytes(name, tar::padding(size))?;
         if padding.iter().any(|byte| *byte != 0) {
             return Err(damaged(name, Damage::Padding));
         }

@@ -11,9 +11,9 @@ use merkle::sha256;
 use note::UnixSeconds;
 use receipt::Election;
 
-use super::frame;
 use super::inventory::{INVENTORY, Inventory, Item, is_safe_path};
 use super::read::{Keep, ReadError, read};
+use super::tar;
 use super::{DiskError, with_path};
 use crate::log::verify::Endorsed;
 
@@ -134,10 +134,8 @@ fn pack(folder: &Path, target: &Path, mode: u32, inventory: &Inventory) -> Resul
     let mut writer = BufWriter::new(with_path("make", target, opened)?);
     let mut append = |path: &str, bytes: &[u8]| -> Result<(), WriteError> {
         let size = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
-        let header = frame::header(path, size).ok_or_else(|| WriteError::Foreign(path.into()))?;
-        let zeros = frame::TRAILER
-            .get(..frame::padding(size))
-            .unwrap_or_default();
+        let header = tar::header(path, size).ok_or_else(|| WriteError::Foreign(path.into()))?;
+        let zeros = tar::TRAILER.get(..tar::padding(size)).unwrap_or_default();
         for chunk in [&header, bytes, zeros] {
             with_path("write", target, writer.write_all(chunk))?;
         }
@@ -149,7 +147,7 @@ fn pack(folder: &Path, target: &Path, mode: u32, inventory: &Inventory) -> Resul
         let bytes = with_path("read", &source, std::fs::read(&source))?;
         append(&item.path, &bytes)?;
     }
-    with_path("write", target, writer.write_all(&frame::TRAILER))?;
+    with_path("write", target, writer.write_all(&tar::TRAILER))?;
     let file = writer.into_inner().map_err(io::IntoInnerError::into_error);
     let file = with_path("write", target, file)?;
     Ok(with_path("sync", target, file.sync_all())?)

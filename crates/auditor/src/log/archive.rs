@@ -118,7 +118,7 @@ impl Archive {
             if tree.root_at(head.size) != Some(head.root) {
                 let what =
                     "the tiles do not lead to its root; `tally log verify` names the damaged file";
-                return Err(FileError::wrong(CHECKPOINT, what));
+                return Err(FileError::invalid(CHECKPOINT, what));
             }
         }
         Ok(Self {

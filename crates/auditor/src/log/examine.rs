@@ -58,7 +58,7 @@ fn examine_file(
     let bytes = folder.read(&file.path())?;
     let entries = file
         .decode(&bytes)
-        .ok_or_else(|| FileError::not_entries(file))?;
+        .ok_or_else(|| FileError::wrong_entry_count(file))?;
     // A thread that is done with its own files helps with this one.
     let examined = entries.into_par_iter().map(|it| Examined::of(it, keys));
     let examined: Vec<Examined> = examined.collect();
@@ -67,7 +67,7 @@ fn examine_file(
             return Ok(leaf);
         }
         let what = format!("leaf {index} is not the one that the checkpoint covers");
-        Err(FileError::wrong(file.path(), what))
+        Err(FileError::invalid(file.path(), what))
     };
     file.leaves().zip(examined).map(check).collect()
 }

@@ -46,7 +46,7 @@ pub enum FileError {
 
 impl FileError {
     /// A file that was read, but is not the one that its path requires.
-    pub(crate) fn wrong(file: impl Into<String>, what: impl Into<String>) -> Self {
+    pub(crate) fn invalid(file: impl Into<String>, what: impl Into<String>) -> Self {
         Self::Wrong {
             file: file.into(),
             what: what.into(),
@@ -54,8 +54,8 @@ impl FileError {
     }
 
     /// A file that does not contain the expected number of leaves.
-    pub(crate) fn not_entries(bundle: &EntryBundle) -> Self {
-        Self::wrong(bundle.path(), format!("not {} entries", bundle.width))
+    pub(crate) fn wrong_entry_count(bundle: &EntryBundle) -> Self {
+        Self::invalid(bundle.path(), format!("not {} entries", bundle.width))
     }
 
     /// The file, by its path in the folder.
@@ -134,7 +134,7 @@ impl Folder {
         let parsed = SignedCheckpoint::parse(&bytes);
         parsed
             .map(Some)
-            .map_err(|error| FileError::wrong(file, error.to_string()))
+            .map_err(|error| FileError::invalid(file, error.to_string()))
     }
 
     /// The hashes of a tile.
@@ -142,7 +142,7 @@ impl Folder {
         let file = tile.path();
         let bytes = self.read(&file)?;
         let hashes = tile.decode(&bytes);
-        hashes.ok_or_else(|| FileError::wrong(file, format!("not {} hashes", tile.width)))
+        hashes.ok_or_else(|| FileError::invalid(file, format!("not {} hashes", tile.width)))
     }
 
     /// The leaves of a bundle of entries.
@@ -168,7 +168,7 @@ impl Folder {
 pub(crate) fn decode(bundle: &EntryBundle, bytes: &[u8]) -> Result<Vec<Vec<u8>>, FileError> {
     let entries = bundle.decode(bytes);
     let owned = entries.map(|entries| entries.into_iter().map(<[u8]>::to_vec).collect());
-    owned.ok_or_else(|| FileError::not_entries(bundle))
+    owned.ok_or_else(|| FileError::wrong_entry_count(bundle))
 }
 
 fn unreadable(file: &str, source: io::Error) -> FileError {

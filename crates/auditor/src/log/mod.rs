@@ -2,18 +2,18 @@
 //! with it.
 //!
 //! ```text
-//! fetch       fetches a node's whole log into memory and recomputes the state from its leaves
-//! source      reads a log from a node over gRPC, or from a web server that has tiles
-//! archive     writes a log and its bundle into a folder, or continues a log there
-//! readme      describes the folder for people
-//! folder      reads and writes the folder's files, by the paths of c2sp.org/tlog-tiles
-//! hashes      the tree over leaves that were read, and the contents of its tiles
-//! examine     reads files of leaves and verifies every signature, on all cores
-//! state       the state that the rules lead to, without all leaves in memory
-//! ids         its largest table in a compact form: which signer used which id
-//! packed      reads the bundle of a folder and checks each file against the log
-//! verify      verifies a folder: tiles, bundle, signatures, rules, totals, checkpoint
-//! monitor     compares the checkpoints of many nodes and witnesses with one tree
+//! fetch           fetches a node's whole log into memory and recomputes the state from its leaves
+//! source          reads a log from a node over gRPC, or from a web server that has tiles
+//! archive         writes a log and its bundle into a folder, or continues a log there
+//! readme          describes the folder for people
+//! folder          reads and writes the folder's files, by the paths of c2sp.org/tlog-tiles
+//! hashes          the tree over leaves that were read, and the contents of its tiles
+//! examine         reads files of leaves and verifies every signature, on all cores
+//! state           the state that the rules lead to, without all leaves in memory
+//! submission_ids  its largest table in a compact form: which signer used which id
+//! packed          reads the bundle of a folder and checks each file against the log
+//! verify          verifies a folder: tiles, bundle, signatures, rules, totals, checkpoint
+//! monitor         compares the checkpoints of many nodes and witnesses with one tree
 //! ```
 //!
 //! The folder is
@@ -30,15 +30,15 @@
 //! a source is trusted only as far as a checkpoint that satisfies the election's policy covers it.
 
 pub mod archive;
-mod embargoed;
+mod embargo;
 mod examine;
 pub mod fetch;
 pub mod folder;
 pub mod hashes;
-mod ids;
 pub mod monitor;
 pub mod packed;
 mod readme;
 pub mod source;
 mod state;
+mod submission_ids;
 pub mod verify;

@@ -4,7 +4,7 @@
 //! compares every other checkpoint with the tree over the archive's leaves. Two checkpoints of this tree
 //! are consistent with each other, so no consistency proof is fetched. The archive stays on disk, so the
 //! monitor detects a rewrite between two runs as well as a difference between two nodes.
-//! While an embargo closes the leaves, `embargoed.rs` compares checkpoints instead.
+//! While an embargo closes the leaves, `embargo.rs` compares checkpoints instead.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -18,10 +18,10 @@ use note::{Origin, SignedCheckpoint, UnixSeconds};
 use receipt::{Bundle, Election, Leaf, LeafKind};
 
 use super::archive::{Archive, ArchiveError, Followed, write_evidence_of};
-use super::embargoed;
+use super::embargo;
 use super::folder::{CHECKPOINT, FileError};
 use super::source::{Source, Web};
-use super::state::bundle_of;
+use super::state::entry_bundle_of;
 use super::verify::judge;
 
 /// While the caucuses are open a checkpoint's newest cosignature is at most this old.
@@ -104,7 +104,7 @@ impl Event {
     /// Whether this is the [trouble](Self::Trouble) that no proof connects two valid checkpoints. That is no evidence of
     /// a fork, but the source may be hiding one.
     pub fn is_unproven(&self) -> bool {
-        matches!(self, Self::Trouble { what, .. } if what.contains(embargoed::UNPROVEN))
+        matches!(self, Self::Trouble { what, .. } if what.contains(embargo::UNPROVEN))
     }
 }
 
@@ -154,7 +154,7 @@ impl Monitor {
             night: NightPhase::Running,
             is_embargoed: false,
         };
-        monitor.read_from(TreeSize::new(0))?;
+        monitor.read_new_leaves(TreeSize::new(0))?;
         Ok(monitor)
     }
 
@@ -179,11 +179,11 @@ impl Monitor {
 
     /// Checks that the released leaves are those that were cosigned during the embargo.
     fn compare_with_embargoed(&self, events: &mut Vec<Event>) -> Result<(), MonitorError> {
-        let saved = self.archive.folder().checkpoint_in(embargoed::FILE)?;
+        let saved = self.archive.folder().checkpoint_in(embargo::FILE)?;
         let (Some(saved), Some(ours)) = (saved, self.archive.checkpoint()) else {
             return Ok(());
         };
-        let (source, size) = (embargoed::FILE.to_owned(), saved.checkpoint().size);
+        let (source, size) = (embargo::FILE.to_owned(), saved.checkpoint().size);
         if size > ours.checkpoint().size {
             events.extend((!self.is_embargoed).then_some(Event::Withheld { source, size }));
         } else if let Err(error) = self.archive.compare(&saved) {
@@ -208,15 +208,14 @@ impl Monitor {
         if matches!(&outcome, Err(ArchiveError::Source(trouble)) if trouble.embargo().is_some()) {
             self.is_embargoed = true;
             outcome =
-                embargoed::follow(&self.archive, source, &self.watched.sources, &self.election)
-                    .await;
+                embargo::follow(&self.archive, source, &self.watched.sources, &self.election).await;
         }
         let size = match outcome {
             Ok(Followed::Grown { from }) => {
                 if let Err(error) = self.archive.write_bundle(&self.bundle, &self.election) {
                     return self.report_error(name, error, events);
                 }
-                events.extend(self.read_from(from)?);
+                events.extend(self.read_new_leaves(from)?);
                 self.archive.tree().size()
             }
             Ok(Followed::Same { size }) => size,
@@ -242,8 +241,9 @@ impl Monitor {
         let name = source.name();
         let bytes = source.checkpoint().await.ok().flatten();
         let signed = bytes.and_then(|bytes| SignedCheckpoint::parse(&bytes).ok());
-        let endorsed = signed.and_then(|signed| judge(&signed, &self.election).ok());
-        let newest = endorsed.and_then(|it| it.signers.into_iter().map(|(_, at)| at.get()).max());
+        let cosignatures = signed.and_then(|signed| judge(&signed, &self.election).ok());
+        let newest =
+            cosignatures.and_then(|it| it.signers.into_iter().map(|(_, at)| at.get()).max());
         let age_seconds = now.get().saturating_sub(newest.unwrap_or(0));
         events.push(if self.is_open(now) && age_seconds > FRESH_SECONDS {
             Event::Stale {
@@ -267,7 +267,7 @@ impl Monitor {
         witness: &Web,
         events: &mut Vec<Event>,
     ) -> Result<(), MonitorError> {
-        let Some(ours) = embargoed::newest(&self.archive)? else {
+        let Some(ours) = embargo::newest(&self.archive)? else {
             return Ok(());
         };
         let source = witness.address().to_owned();
@@ -278,7 +278,7 @@ impl Monitor {
             Err(node_error) => Err(node_error.to_string()),
         };
         let signed = match answer {
-            Ok(signed) if self.is_of_log(&signed) => signed,
+            Ok(signed) if self.is_signed_by_log(&signed) => signed,
             unusable => {
                 let unsigned = || "no node of this log has signed its checkpoint".to_owned();
                 let what = unusable.err().unwrap_or_else(unsigned);
@@ -292,7 +292,7 @@ impl Monitor {
             return Ok(());
         }
         let result = if size > self.archive.tree().size() {
-            embargoed::compare(self.archive.folder(), &ours, &signed, &self.watched.sources).await
+            embargo::compare(self.archive.folder(), &ours, &signed, &self.watched.sources).await
         } else {
             self.archive.compare(&signed)
         };
@@ -304,7 +304,7 @@ impl Monitor {
     }
 
     /// Whether a log key of the version in force signed the checkpoint. Witnesses require this too.
-    fn is_of_log(&self, signed: &SignedCheckpoint) -> bool {
+    fn is_signed_by_log(&self, signed: &SignedCheckpoint) -> bool {
         let checkpoint = signed.checkpoint();
         let version = self.election.in_force(&checkpoint.origin, checkpoint.size);
         version.is_some_and(|version| {
@@ -329,7 +329,7 @@ impl Monitor {
             ArchiveError::File(error) => return Err(error.into()),
             ArchiveError::Disk(error) => return Err(error.into()),
             ArchiveError::Source(Trouble::Unavailable(what))
-                if what.contains(embargoed::UNPROVEN) =>
+                if what.contains(embargo::UNPROVEN) =>
             {
                 Event::Trouble { source, what }
             }
@@ -345,12 +345,12 @@ impl Monitor {
     }
 
     /// Reads the new leaves and returns an event for each that is of interest.
-    fn read_from(&mut self, from: TreeSize) -> Result<Vec<Event>, FileError> {
+    fn read_new_leaves(&mut self, from: TreeSize) -> Result<Vec<Event>, FileError> {
         let size = self.archive.tree().size();
         let mut events = Vec::new();
         let mut index = from.get();
         while index < size.get() {
-            let bundle = bundle_of(index, size);
+            let bundle = entry_bundle_of(index, size);
             let leaves = bundle.leaves();
             for (leaf_index, entry) in leaves.clone().zip(self.archive.folder().entries(&bundle)?) {
                 if leaf_index >= index {

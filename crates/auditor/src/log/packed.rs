@@ -19,7 +19,7 @@ pub fn open(
     folder: &Folder,
     fingerprint: Option<Fingerprint>,
 ) -> Result<(Bundle, Election), VerifyError> {
-    let tree = checkpoint_tree(folder)?;
+    let tree = read_checkpoint_tree(folder)?;
     let files = read_files(folder)?;
     let manifests = manifests(&files)?;
     let receipts = receipts(&files, &manifests, &tree)?;
@@ -32,17 +32,18 @@ pub fn open(
         let is_data_file = !name.ends_with(NOTE) && !name.ends_with(RECEIPT);
         if is_data_file && !named_hashes.contains(&sha256(bytes)) {
             let what = "no manifest names a file with this content";
-            return Err(wrong_file(name, what).into());
+            return Err(bundle_file_error(name, what).into());
         }
     }
     let first_note = first_manifest(&manifests)
-        .ok_or_else(|| wrong_file("manifest-1.note", "there is no first manifest"))?;
+        .ok_or_else(|| bundle_file_error("manifest-1.note", "there is no first manifest"))?;
     let expected = fingerprint.unwrap_or_else(|| Fingerprint::of(first_note.text_hash()));
     let bundle = Bundle::from_files(files.into_values());
     let election = Election::open(&with_leaf_indices(&bundle, &tree), expected)?;
     for (name, receipt) in &receipts {
-        judge(receipt.checkpoint(), &election)
-            .map_err(|error| wrong_file(name, format!("its checkpoint is not valid: {error}")))?;
+        judge(receipt.checkpoint(), &election).map_err(|error| {
+            bundle_file_error(name, format!("its checkpoint is not valid: {error}"))
+        })?;
     }
     Ok((bundle, election))
 }
@@ -53,13 +54,13 @@ pub fn open_with(
     bundle: &Bundle,
     fingerprint: Fingerprint,
 ) -> Result<Election, VerifyError> {
-    let tree = checkpoint_tree(folder)?;
+    let tree = read_checkpoint_tree(folder)?;
     let bundle = with_leaf_indices(bundle, &tree);
     Ok(Election::open(&bundle, fingerprint)?)
 }
 
 /// The tree that the folder's checkpoint covers.
-fn checkpoint_tree(folder: &Folder) -> Result<Hashes, VerifyError> {
+fn read_checkpoint_tree(folder: &Folder) -> Result<Hashes, VerifyError> {
     let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
     read_tree(folder, signed.checkpoint().size, &signed.checkpoint().root)
 }
@@ -113,9 +114,9 @@ fn manifests(files: &BTreeMap<String, Vec<u8>>) -> Result<Vec<(SignedNote, Manif
     let mut parsed = Vec::new();
     for (name, bytes) in files.iter().filter(|(name, _)| name.ends_with(NOTE)) {
         let note = SignedNote::parse_within(bytes, note::Limits::MANIFEST)
-            .map_err(|error| wrong_file(name, error.to_string()))?;
+            .map_err(|error| bundle_file_error(name, error.to_string()))?;
         let Ok(Leaf::Manifest(manifest)) = Leaf::parse(&note) else {
-            return Err(wrong_file(name, "it is not a manifest"));
+            return Err(bundle_file_error(name, "it is not a manifest"));
         };
         parsed.push((note, *manifest));
     }
@@ -137,8 +138,8 @@ fn receipts(
 ) -> Result<Vec<(String, UnverifiedReceipt)>, FileError> {
     let mut parsed = Vec::new();
     for (name, bytes) in files.iter().filter(|(name, _)| name.ends_with(RECEIPT)) {
-        let receipt =
-            UnverifiedReceipt::parse(bytes).map_err(|error| wrong_file(name, error.to_string()))?;
+        let receipt = UnverifiedReceipt::parse(bytes)
+            .map_err(|error| bundle_file_error(name, error.to_string()))?;
         let checkpoint = receipt.checkpoint().checkpoint();
         let (index, hash, proof) = (receipt.index(), receipt.leaf_hash(), receipt.proof());
         let (size, root) = (checkpoint.size, checkpoint.root);
@@ -147,7 +148,7 @@ fn receipts(
             && proof.verify(index, size, hash, &root).is_ok();
         if !is_of_this_log {
             let what = "it is not a receipt of a leaf of this log";
-            return Err(wrong_file(name, what));
+            return Err(bundle_file_error(name, what));
         }
         let note = name.replace(RECEIPT, NOTE);
         let is_of_later_kind = manifests.iter().any(|(first_note, manifest)| {
@@ -157,18 +158,21 @@ fn receipts(
         let is_of_manifest = !is_of_later_kind && !Amend::begins(receipt.entry());
         if is_of_manifest && files.get(&note).map(Vec::as_slice) != Some(receipt.entry()) {
             let what = format!("it is not leaf {index} of the log");
-            return Err(wrong_file(&note, what));
+            return Err(bundle_file_error(&note, what));
         }
         parsed.push((name.clone(), receipt));
     }
     // The first version must be leaf 0, with or without a receipt.
     let first_note = first_manifest(manifests).map(|note| *note.leaf_hash().as_hash());
     if first_note.is_some() && first_note != tree.leaf(0) {
-        return Err(wrong_file("manifest-1.note", "it is not leaf 0 of the log"));
+        return Err(bundle_file_error(
+            "manifest-1.note",
+            "it is not leaf 0 of the log",
+        ));
     }
     Ok(parsed)
 }
 
-fn wrong_file(name: &str, what: impl Into<String>) -> FileError {
-    FileError::wrong(format!("{BUNDLE}/{name}"), what)
+fn bundle_file_error(name: &str, what: impl Into<String>) -> FileError {
+    FileError::invalid(format!("{BUNDLE}/{name}"), what)
 }

@@ -12,7 +12,7 @@ use merkle::{EntryBundle, Hash, Nodes as _, TILE_WIDTH, TreeSize, leaf_hash};
 
 use super::folder::Folder;
 use super::hashes::Hashes;
-use super::ids::SubmissionIds;
+use super::submission_ids::SubmissionIds;
 
 /// Whether a state has the trails and moves of units. Every leaf adds some, and only the rules of an election with
 /// safeguards read them. Without them a view finds no history, no correction and no certification.
@@ -85,7 +85,7 @@ impl<'f> State<'f> {
         else {
             return Ok(None);
         };
-        let file = bundle_of(index, self.tree.size()).path();
+        let file = entry_bundle_of(index, self.tree.size()).path();
         let bytes = self
             .folder
             .read_within(&file, u64::from(*offset), usize::from(*length))
@@ -207,7 +207,7 @@ impl Tables for State<'_> {
 }
 
 /// The file of leaves that contains a leaf, in a tree of this size.
-pub(super) fn bundle_of(leaf: u64, size: TreeSize) -> EntryBundle {
+pub(super) fn entry_bundle_of(leaf: u64, size: TreeSize) -> EntryBundle {
     let width = u64::from(TILE_WIDTH);
     let index = leaf / width;
     let remaining = size.get().saturating_sub(index.saturating_mul(width));

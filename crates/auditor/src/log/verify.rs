@@ -17,7 +17,7 @@ use super::examine;
 use super::folder::{CHECKPOINT, FileError, Folder};
 use super::hashes::Hashes;
 pub use super::state::State;
-use super::state::{History, bundle_of};
+use super::state::{History, entry_bundle_of};
 
 /// A valid log.
 #[derive(Debug, Clone)]
@@ -145,7 +145,7 @@ fn verify_with<R>(
 ) -> Result<R, VerifyError> {
     let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
     let checkpoint = signed.checkpoint();
-    let endorsed = judge(&signed, election).map_err(|error| {
+    let cosignatures = judge(&signed, election).map_err(|error| {
         // Under a version that the bundle lacks, other nodes may count.
         let mut files = EntryBundle::all_of(checkpoint.size).into_iter();
         let is_outdated = files.any(|file| {
@@ -166,16 +166,16 @@ fn verify_with<R>(
     let view = View::new(&state);
     if view.tree_size()? != checkpoint.size || view.root()? != checkpoint.root {
         let what = "the state recomputed from the leaves is not the one that it covers";
-        return Err(FileError::wrong(CHECKPOINT, what).into());
+        return Err(FileError::invalid(CHECKPOINT, what).into());
     }
     let counts = view.counts()?;
     let results = view.counted_results(Basis::Reported)?;
     let verified = Verified {
         size: checkpoint.size,
         root: checkpoint.root,
-        level: endorsed.level,
-        signers: endorsed.signers,
-        manifest: endorsed.manifest,
+        level: cosignatures.level,
+        signers: cosignatures.signers,
+        manifest: cosignatures.manifest,
         reported: counts.reported,
         held: counts.held,
         edits: view.edits()?,
@@ -198,7 +198,7 @@ pub struct Endorsed {
 /// Checks a checkpoint against the policies of the version that is in force at its size.
 pub fn judge(signed: &SignedCheckpoint, election: &Election) -> Result<Endorsed, VerifyError> {
     let checkpoint = signed.checkpoint();
-    let invalid = |what: String| VerifyError::from(FileError::wrong(CHECKPOINT, what));
+    let invalid = |what: String| VerifyError::from(FileError::invalid(CHECKPOINT, what));
     let origin = &checkpoint.origin;
     let version = election
         .in_force(origin, checkpoint.size)
@@ -254,7 +254,7 @@ pub(super) fn read_tree(
     for tile in &upper_tiles {
         if tree.tile(tile) != Some(folder.tile(tile)?.as_slice()) {
             let what = "its hashes do not match the tiles below it";
-            return Err(FileError::wrong(tile.path(), what).into());
+            return Err(FileError::invalid(tile.path(), what).into());
         }
     }
     Ok(tree)
@@ -297,7 +297,7 @@ fn find_damaged_file(
                           the log was rewritten, or this is another log's checkpoint"
             .into(),
     };
-    Ok(FileError::wrong(file, what).into())
+    Ok(FileError::invalid(file, what).into())
 }
 
 /// Checks that every manifest is the leaf at the position that the bundle gives for it.
@@ -314,9 +314,9 @@ fn check_manifest_positions(
         let note = notes.find(|note| note.text_hash() == *version.hash());
         if note.map(|note| *note.leaf_hash().as_hash()) != tree.leaf(leaf.get()) {
             let file = format!("bundle/manifest-{}.note", version.manifest().version);
-            let entries = bundle_of(leaf.get(), tree.size()).path();
+            let entries = entry_bundle_of(leaf.get(), tree.size()).path();
             let what = format!("it is not leaf {leaf}, which is in `{entries}`");
-            return Err(FileError::wrong(file, what).into());
+            return Err(FileError::invalid(file, what).into());
         }
     }
     Ok(())
@@ -334,7 +334,7 @@ fn replay<'f>(
     let rule_error = |source: ReplayError| match source {
         ReplayError::Fault(fault) => VerifyError::Fault(fault),
         ReplayError::Leaf { index, .. } => VerifyError::Rules {
-            file: bundle_of(index, tree.size()).path(),
+            file: entry_bundle_of(index, tree.size()).path(),
             source,
         },
     };
@@ -372,7 +372,7 @@ fn outdated_error(
     tree: &Hashes,
     index: u64,
 ) -> Option<VerifyError> {
-    let file = bundle_of(index, tree.size());
+    let file = entry_bundle_of(index, tree.size());
     let entries = folder.entries(&file).unwrap_or_default();
     let (_, entry) = file.leaves().zip(entries).find(|(it, _)| *it == index)?;
     if is_unknown_version(election, &entry) {

@@ -16,7 +16,7 @@ use proto::v1;
 use tokio::time::Instant;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
-use self::classify::{may_be_electing, trouble};
+use self::classify::{classify_status, may_be_electing};
 use super::read_key::ReadKey;
 use crate::answer::{Answer, Trouble};
 use crate::cause;
@@ -258,7 +258,7 @@ impl Connections {
     {
         let mut first_failure = None;
         loop {
-            // A judge may count the answers, so no node gives it a second one.
+            // `accept` may count the answers, so no node gives it a second one.
             let mut had_answer = false;
             let accept = |answer| {
                 had_answer = true;
@@ -387,7 +387,7 @@ async fn with_timeout<T>(
 ) -> Result<T, Trouble> {
     match tokio::time::timeout(timeout, call).await {
         Ok(Ok(response)) => Ok(response.into_inner()),
-        Ok(Err(status)) => Err(trouble(&status)),
+        Ok(Err(status)) => Err(classify_status(&status)),
         Err(_) => Err(Trouble::TimedOut),
     }
 }
@@ -492,4 +492,4 @@ mod tests {
 }
 
 #[cfg(test)]
-mod frozen;
+mod frozen_node;

@@ -166,20 +166,20 @@ where
     K: Clock,
     V: Fn(&[u8]) -> Result<T, String>,
 {
-    let mut progress = Progress::new(note, courier.nodes());
+    let mut state = DeliveryState::new(note, courier.nodes());
     let deadline = clock.monotonic().saturating_add(schedule.budget);
     let mut in_flight = FuturesUnordered::new();
     let mut ask_at = clock.monotonic();
-    while progress.nodes > 0 {
+    while state.nodes > 0 {
         let now = clock.monotonic();
         if now >= deadline {
             break;
         }
         if now >= ask_at {
-            for busy_node in &progress.busy {
+            for busy_node in &state.busy {
                 slow_nodes.mark_slow(*busy_node, now);
             }
-            if let Some(node) = progress.next(|node| slow_nodes.is_slow(node, now)) {
+            if let Some(node) = state.next(|node| slow_nodes.is_slow(node, now)) {
                 in_flight.push(async move {
                     (node, courier.carry(node, note, schedule.patience).await)
                 });
@@ -188,22 +188,22 @@ where
         }
         let pause = clock.sleep(ask_at.min(deadline).saturating_sub(now));
         if let Some((node, answer)) = answer_within(&mut in_flight, pause).await {
-            if let Some(delivery) = progress.on_answer(node, answer, &verify) {
+            if let Some(delivery) = state.on_answer(node, answer, &verify) {
                 slow_nodes.mark_responsive(node);
                 if matches!(delivery, Delivery::Refused { .. }) {
                     // A refusal that did not end the delivery marked its node as slow. Undo that.
-                    for node in progress.refusals.keys() {
+                    for node in state.refusals.keys() {
                         slow_nodes.mark_responsive(*node);
                     }
                 }
                 return delivery;
             }
             slow_nodes.mark_slow(node, clock.monotonic());
-            let pause = progress.pause(schedule, node);
+            let pause = state.pause(schedule, node);
             ask_at = clock.monotonic().saturating_add(pause);
         }
     }
-    Delivery::NotYet(progress.not_yet)
+    Delivery::NotYet(state.not_yet)
 }
 
 /// The next answer, or `None` if the pause ends first.
@@ -222,7 +222,7 @@ async fn answer_within<F: Future>(
 }
 
 /// The state of a delivery: which node to ask next, and the answers so far.
-struct Progress {
+struct DeliveryState {
     nodes: usize,
     not_yet: NotYet,
     /// The nodes that claimed that the note is recorded, but sent no receipt.
@@ -238,11 +238,11 @@ struct Progress {
     jitter: [u8; 32],
 }
 
-impl Progress {
-    fn new(note: &[u8], nodes: usize) -> Progress {
+impl DeliveryState {
+    fn new(note: &[u8], nodes: usize) -> DeliveryState {
         let jitter = *sha256(note).as_bytes();
         let turn = jitter.first().copied().map_or(0, usize::from);
-        Progress {
+        DeliveryState {
             nodes,
             not_yet: NotYet::default(),
             recording_nodes: BTreeSet::new(),

@@ -15,7 +15,7 @@ use crate::cause;
 const BUSY_PAUSE: Duration = Duration::from_millis(250);
 
 /// Classifies a failed call by what the caller does next.
-pub(super) fn trouble(status: &tonic::Status) -> Trouble {
+pub(super) fn classify_status(status: &tonic::Status) -> Trouble {
     match status.code() {
         Code::Unavailable | Code::Unknown if status.source().is_some() => {
             Trouble::Unreachable(cause::root_cause(status))
@@ -100,12 +100,12 @@ mod tests {
     #[test]
     fn a_busy_node_says_how_long() {
         let mut status = tonic::Status::resource_exhausted("full");
-        assert_eq!(trouble(&status), Trouble::Busy(BUSY_PAUSE));
+        assert_eq!(classify_status(&status), Trouble::Busy(BUSY_PAUSE));
         status
             .metadata_mut()
             .insert("grpc-retry-pushback-ms", "1200".parse().unwrap());
         assert_eq!(
-            trouble(&status),
+            classify_status(&status),
             Trouble::Busy(Duration::from_millis(1_200))
         );
     }

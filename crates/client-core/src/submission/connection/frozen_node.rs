@@ -15,10 +15,10 @@ use tonic::{Request, Response, Status};
 use super::{Connections, NodeAddress};
 use crate::clock::{Clock, SystemClock};
 
-struct Answering;
+struct StubNode;
 
 #[tonic::async_trait]
-impl Submissions for Answering {
+impl Submissions for StubNode {
     async fn submit(
         &self,
         _request: Request<v1::SubmitRequest>,
@@ -62,7 +62,7 @@ async fn a_node_that_froze_and_was_started_anew_is_reached_again() {
     let serving = Server::builder()
         .tls_config(ServerTlsConfig::new().identity(identity))
         .unwrap()
-        .add_service(SubmissionsServer::new(Answering))
+        .add_service(SubmissionsServer::new(StubNode))
         .serve_with_incoming(TcpListenerStream::new(listener));
     let server = tokio::spawn(serving);
     let mut attempts = 0;
