@@ -96,7 +96,7 @@ impl Start<'_> {
     }
 
     /// Tells the nodes of a recovering version to take only these notes. An empty list lets them take all again.
-    pub async fn expect_only(
+    pub async fn accept_only(
         &self,
         manifest: &Manifest,
         notes: &[LeafHash],

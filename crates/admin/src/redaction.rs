@@ -2,23 +2,23 @@
 //! same address always gets the same number, so that related lines can still be recognized.
 //!
 //! ```text
-//! named    values of settings whose name marks them as secret; whole files with such a name
-//! keys     private keys, wherever they are
-//! links    everything after the host of a link: cards, webhooks and sessions have their secret there
-//! codes    vouchers, cards of headquarters, and keys as they are typed
+//! secret_values  values of settings whose name marks them as secret; whole files with such a name
+//! keys           private keys, wherever they are
+//! links          everything after the host of a link: cards, webhooks and sessions have their secret there
+//! codes          vouchers, cards of headquarters, and keys as they are typed
 //! ```
 
 mod codes;
 mod keys;
 mod links;
-mod named;
+mod secret_values;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
 
-use self::named::SecretBlock;
+use self::secret_values::SecretBlock;
 
-pub use self::named::is_secret as is_secret_name;
+pub use self::secret_values::is_secret as is_secret_name;
 
 /// Replaces a secret.
 const PLACEHOLDER: &str = "[a secret was here]";
@@ -33,7 +33,7 @@ pub struct Redaction {
 
 impl Redaction {
     /// A redaction that keeps these addresses.
-    pub fn keeping(public_addresses: BTreeSet<IpAddr>) -> Self {
+    pub fn except(public_addresses: BTreeSet<IpAddr>) -> Self {
         Self {
             public_addresses,
             aliases: BTreeMap::new(),
@@ -49,7 +49,7 @@ impl Redaction {
             if block.continues(line) {
                 continue;
             }
-            let line = named::redact(line, &mut block);
+            let line = secret_values::redact(line, &mut block);
             let line = keys::redact(&line);
             let line = links::redact(&line);
             let line = codes::redact(&line);
@@ -100,7 +100,7 @@ mod tests {
 
     #[test]
     fn an_address_is_a_number_and_the_same_one_each_time() {
-        let mut redaction = Redaction::keeping(BTreeSet::from(["198.51.100.1".parse().unwrap()]));
+        let mut redaction = Redaction::except(BTreeSet::from(["198.51.100.1".parse().unwrap()]));
         let log = "{\"from\":\"203.0.113.7:53211\",\"node\":\"198.51.100.1:7101\"}\n\
                    203.0.113.7: refused; [2001:db8::9]:443 at 21:51:00.59 in node::tasks, version 0.1.0\n";
         assert_eq!(

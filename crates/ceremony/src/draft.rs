@@ -72,7 +72,7 @@ pub struct Files {
 
 impl Files {
     /// Each file's name in a folder, and its text.
-    pub(super) fn named(&self) -> [(&'static str, &str); 5] {
+    pub(super) fn with_names(&self) -> [(&'static str, &str); 5] {
         [
             ("roster.txt", &self.roster),
             ("rules.txt", &self.rules),

@@ -20,7 +20,7 @@ mod make;
 mod plan;
 mod promote;
 mod recover;
-mod shape;
+mod sample_roster;
 pub mod size;
 mod successors;
 mod timeouts;
@@ -37,7 +37,7 @@ pub use make::{
 pub use plan::{NodePlan, Plan, WitnessPlan};
 pub use promote::{carried_over, names_of};
 pub use recover::{RecoverError, Recovering, recovering, restored_keys};
-pub use shape::small_roster;
+pub use sample_roster::small_roster;
 pub use successors::{Successor, successors};
 pub use timeouts::raft_timeouts;
 #[expect(deprecated, reason = "programs written for earlier versions use it")]

@@ -185,7 +185,9 @@ pub fn assemble(
 
 /// The bundle of a manifest and its files.
 fn bundle_of(manifest: &SignedNote, files: &Files) -> Bundle {
-    let files = files.named().map(|(_, text)| (hash(text), text.into()));
+    let files = files
+        .with_names()
+        .map(|(_, text)| (hash(text), text.into()));
     Bundle {
         manifests: vec![BundledManifest {
             note: manifest.clone(),

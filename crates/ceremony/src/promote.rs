@@ -30,7 +30,7 @@ pub fn names_of(manifest: &Manifest) -> Names {
 pub fn carried_over(rehearsal: &[Version], live: &Made) -> Vec<String> {
     let mut shared_items = BTreeSet::new();
     let live_roll = Roll::parse(&live.files.roll).unwrap_or_default();
-    let live_ids = Identities::new(&live.content, &live_roll);
+    let live_ids = PublicCredentials::new(&live.content, &live_roll);
     for version in rehearsal {
         let manifest = version.manifest();
         if manifest.header.election == live.content.header.election {
@@ -42,7 +42,7 @@ pub fn carried_over(rehearsal: &[Version], live: &Made) -> Vec<String> {
         if manifest.header.id == live.content.header.id || *version.hash() == live.genesis {
             shared_items.insert("the manifest itself".to_owned());
         }
-        let old = Identities::new(manifest, version.roll());
+        let old = PublicCredentials::new(manifest, version.roll());
         let keys = live_ids.keys.iter();
         let keys = keys.filter(|(key, _)| old.keys.iter().any(|(old, _)| old == key));
         shared_items.extend(keys.map(|(_, name)| format!("the key of {name}")));
@@ -53,14 +53,14 @@ pub fn carried_over(rehearsal: &[Version], live: &Made) -> Vec<String> {
 }
 
 /// Everything in a version that a person could use who knows the secret of it.
-struct Identities {
+struct PublicCredentials {
     /// The bytes of each public key, in base64 with its type, and the key's name.
     keys: BTreeSet<(String, String)>,
     /// Unit and hash of each voucher.
     vouchers: BTreeSet<(String, String)>,
 }
 
-impl Identities {
+impl PublicCredentials {
     fn new(manifest: &Manifest, roll: &Roll) -> Self {
         let people = manifest.keys.iter().map(|person| person.key.to_string());
         let machines = manifest.nodes.iter().chain(&manifest.spares);

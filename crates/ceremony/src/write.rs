@@ -124,7 +124,7 @@ fn ensure_empty(folder: &Path) -> Result<(), WriteError> {
 fn write_files(files: &Files, genesis: &Hash, folder: &Path) -> Result<(), WriteError> {
     let fingerprint = Fingerprint::of(*genesis);
     let fingerprint_text = format!("{fingerprint}\n{}\n", b64::encode_hash(genesis));
-    for (name, text) in files.named() {
+    for (name, text) in files.with_names() {
         write_file(&folder.join(name), text)?;
     }
     write_file(&folder.join("fingerprint.txt"), fingerprint_text)

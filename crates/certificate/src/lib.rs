@@ -10,7 +10,7 @@
 //! Keys are ECDSA P-256 and not encrypted. These certificates identify machines only; receipts do not
 //! depend on them.
 
-mod serving;
+mod server_chain;
 
 use caucus::ElectionId;
 use jiff::ToSpan as _;
@@ -23,8 +23,8 @@ use rcgen::{
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
-pub use self::serving::{Chain, Unfit, as_browsers};
-pub use self::serving::{platform_config, platform_config_with};
+pub use self::server_chain::{Chain, Unfit, as_browsers};
+pub use self::server_chain::{platform_config, platform_config_with};
 
 /// A node certificate is valid for this many days: two years and a quarter, so that one made when
 /// planning begins is still valid on the night. Apple devices reject certificates that are valid for
@@ -184,11 +184,11 @@ fn date_after(now: UnixSeconds, days: i64) -> (i32, u8, u8) {
 /// The last second for which all certificates of a PEM file are valid.
 pub fn ends(pem: &str) -> Result<UnixSeconds, Error> {
     let blocks = x509_parser::pem::Pem::iter_from_buffer(pem.as_bytes()).map_while(Result::ok);
-    chain_ends(blocks.map(|block| block.contents))
+    chain_expiry(blocks.map(|block| block.contents))
 }
 
 /// The same for certificates in DER.
-pub fn chain_ends(chain: impl IntoIterator<Item: AsRef<[u8]>>) -> Result<UnixSeconds, Error> {
+pub fn chain_expiry(chain: impl IntoIterator<Item: AsRef<[u8]>>) -> Result<UnixSeconds, Error> {
     let ends = chain.into_iter().filter_map(|der| {
         let (_, certificate) = X509Certificate::from_der(der.as_ref()).ok()?;
         Some(certificate.validity().not_after.timestamp())

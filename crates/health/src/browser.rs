@@ -56,7 +56,7 @@ impl Browser {
     }
 
     /// From now on it refuses the nodes' private certificates, as phones do.
-    pub(crate) fn trust_only_as_phones(&mut self) {
+    pub(crate) fn distrust_private_ca(&mut self) {
         if !std::mem::take(&mut self.ca_certificates).is_empty() {
             self.clients = Mutex::default();
         }
@@ -95,7 +95,7 @@ impl Browser {
 
     async fn expiry_at(&self, site: &Site, address: SocketAddr) -> Option<u64> {
         let host = site.0.host_str().filter(|_| site.0.scheme() == "https")?;
-        Some(self.certificates.ends(host, address).await?.get())
+        Some(self.certificates.expiry(host, address).await?.get())
     }
 
     async fn probe_machine(&self, site: &Site, address: SocketAddr) -> MachineProbe {

@@ -15,9 +15,10 @@ pub struct Health {
     pub(crate) time: String,
     /// Which node leads, as a sentence.
     pub(crate) leader: String,
-    pub(crate) nodes: Vec<NodeCard>,
+    pub(crate) nodes: Vec<NodePanel>,
     pub(crate) progress: Option<Progress>,
-    pub(crate) around: Vec<Row>,
+    #[serde(rename = "around")]
+    pub(crate) services: Vec<Row>,
     pub(crate) headquarters: Vec<Row>,
     #[serde(skip)]
     pub(crate) charts: ChartData,
@@ -34,7 +35,8 @@ pub(crate) enum State {
 
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct Problem {
-    pub(crate) says: String,
+    #[serde(rename = "says")]
+    pub(crate) message: String,
     /// The name of a file in `ops/runbooks`.
     pub(crate) runbook: &'static str,
     /// The id that takes the place of `ID` in the runbook.
@@ -43,7 +45,7 @@ pub(crate) struct Problem {
 }
 
 #[derive(Debug, Serialize)]
-pub(crate) struct NodeCard {
+pub(crate) struct NodePanel {
     pub(crate) name: String,
     pub(crate) badge: Badge,
     pub(crate) lines: Vec<String>,
@@ -52,7 +54,8 @@ pub(crate) struct NodeCard {
 #[derive(Debug, Serialize)]
 pub(crate) struct Row {
     pub(crate) name: String,
-    pub(crate) says: String,
+    #[serde(rename = "says")]
+    pub(crate) message: String,
     pub(crate) badge: Badge,
 }
 
@@ -73,14 +76,14 @@ pub(crate) struct Progress {
 #[derive(Debug, Default)]
 pub(crate) struct ChartData {
     /// The oldest first; the last one is now.
-    pub(crate) minutes: Vec<Minute>,
+    pub(crate) minutes: Vec<MinuteStats>,
     /// The times of day an hour and half an hour ago.
     pub(crate) labels: [String; 2],
 }
 
 /// The 60 seconds before the last look in a minute. A figure is `None` if it is unknown.
 #[derive(Debug, Clone)]
-pub(crate) struct Minute {
+pub(crate) struct MinuteStats {
     /// In Unix seconds.
     pub(crate) start: u64,
     pub(crate) receipts: Option<u64>,
@@ -111,7 +114,7 @@ impl Badge {
     pub(crate) fn row(self, name: impl Into<String>, message: impl Into<String>) -> Row {
         Row {
             name: name.into(),
-            says: message.into(),
+            message: message.into(),
             badge: self,
         }
     }

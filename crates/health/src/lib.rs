@@ -2,24 +2,24 @@
 //! continues when every node is gone. It sees no votes and no names of people or precincts.
 //!
 //! ```text
-//! observer  asks the nodes (`members`), the addresses on the cards and for readers (`browser`), and the backups' folder
-//! history   remembers the last hour, and when each node last answered
-//! judge     turns one look into `Health`: a headline, problems with their runbooks, and rows
-//! text      `Health` for a terminal
-//! page      `Health` as a web page, and the runbooks
-//! metrics   what Prometheus cannot learn from the nodes
-//! server    serves the newest look
-//! download  fetches the pages from every machine behind an address
+//! monitor    asks the nodes (`members`), the addresses on the cards and for readers (`browser`), and the backups' folder
+//! history    remembers the last hour, and when each node last answered
+//! diagnosis  turns one look into `Health`: a headline, problems with their runbooks, and rows
+//! text       `Health` for a terminal
+//! page       `Health` as a web page, and the runbooks
+//! metrics    what Prometheus cannot learn from the nodes
+//! server     serves the newest look
+//! download   fetches the pages from every machine behind an address
 //! ```
 
 mod browser;
+mod diagnosis;
 mod download;
 mod health;
 mod history;
-mod judge;
 mod members;
 mod metrics;
-mod observer;
+mod monitor;
 mod page;
 mod server;
 mod site;
@@ -30,7 +30,7 @@ mod wording;
 pub use browser::check_results;
 pub use download::{Download, FileResponse, download};
 pub use health::Health;
-pub use observer::{Observer, Targets};
+pub use monitor::{Monitor, Targets};
 pub use server::LatestHealth;
 pub use site::Site;
-pub use snapshot::{Comparison, Comparisons, TestReports};
+pub use snapshot::{CanaryState, Comparison, Comparisons};

@@ -17,11 +17,11 @@ pub(crate) struct Snapshot {
     /// In the order of the view.
     pub(crate) nodes: Vec<NodeSnapshot>,
     pub(crate) external: ExternalChecks,
-    pub(crate) canary: Option<TestReports>,
+    pub(crate) canary: Option<CanaryState>,
     pub(crate) comparisons: Comparisons,
 }
 
-/// The results of checks that the observer's caller makes. Each is `None` if it makes no such check.
+/// The results of checks that the monitor's caller makes. Each is `None` if it makes no such check.
 #[derive(Debug, Clone, Default)]
 pub struct Comparisons {
     /// Whether the log still begins with every checkpoint that the caller has seen.
@@ -61,18 +61,18 @@ pub(crate) struct NodeSnapshot {
 pub(crate) struct ExternalChecks {
     /// The first and the second address on the cards.
     pub(crate) addresses: [Option<AddressProbe>; 2],
-    pub(crate) readers: String,
+    pub(crate) results_site: String,
     /// The certificates behind the readers' address.
-    pub(crate) readers_probe: Option<AddressProbe>,
+    pub(crate) results_probe: Option<AddressProbe>,
     /// The age of the results at the readers' address in seconds, or why there are none.
     pub(crate) results: Option<Result<u64, String>>,
-    pub(crate) backup: Option<Backup>,
+    pub(crate) backup: Option<BackupState>,
 }
 
 impl ExternalChecks {
     /// The addresses whose certificates are watched.
     pub(crate) fn watched_addresses(&self) -> impl Iterator<Item = &AddressProbe> {
-        self.addresses.iter().chain([&self.readers_probe]).flatten()
+        self.addresses.iter().chain([&self.results_probe]).flatten()
     }
 }
 
@@ -95,7 +95,7 @@ pub(crate) struct MachineProbe {
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Backup {
+pub(crate) enum BackupState {
     Unreadable,
     Missing,
     AgeSeconds(u64),
@@ -103,7 +103,7 @@ pub(crate) enum Backup {
 
 /// What a canary knows of its own reports.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct TestReports {
+pub struct CanaryState {
     /// The number of seconds between two of them.
     pub every_seconds: u64,
     /// When the last receipt came, in Unix seconds.
@@ -160,7 +160,7 @@ pub(crate) struct AnswerCounts {
 
 impl AddressProbe {
     /// Whether the page loads from at least one machine.
-    pub(crate) fn opens(&self) -> bool {
+    pub(crate) fn serves_page(&self) -> bool {
         self.machines.iter().flatten().any(|it| it.fault.is_none())
     }
 }

@@ -10,7 +10,7 @@ impl fmt::Display for Health {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{} {}", self.state.mark(), self.headline)?;
         for problem in &self.problems {
-            writeln!(f, "  {}", problem.says)?;
+            writeln!(f, "  {}", problem.message)?;
             let (runbook, id) = (problem.runbook, problem.node.as_ref());
             let id = id
                 .map(|id| format!(", with {id} as ID"))
@@ -41,7 +41,7 @@ impl fmt::Display for Health {
         ] {
             writeln!(f, "{name}: {}", figure.as_deref().unwrap_or(NO_FIGURE))?;
         }
-        write_section(f, SERVICES_TITLE, &self.around)?;
+        write_section(f, SERVICES_TITLE, &self.services)?;
         write_section(f, QUEUES_TITLE, &self.headquarters)
     }
 }
@@ -56,7 +56,7 @@ pub(crate) const NO_FIGURE: &str = "–";
 fn write_section(f: &mut fmt::Formatter<'_>, title: &str, rows: &[Row]) -> fmt::Result {
     writeln!(f, "\n{title}")?;
     rows.iter()
-        .try_for_each(|row| write_row(f, &row.name, row.badge, &row.says))
+        .try_for_each(|row| write_row(f, &row.name, row.badge, &row.message))
 }
 
 fn write_row(f: &mut fmt::Formatter<'_>, name: &str, badge: Badge, message: &str) -> fmt::Result {

@@ -10,7 +10,7 @@ use crate::cli::shared::{Outcome, Output};
 
 /// An administrator's key.
 #[derive(Debug, Args)]
-pub(crate) struct Administrator {
+pub(crate) struct AdminKeyFlag {
     /// An administrator's secret key, which signs the cluster's first members.
     #[arg(long, env = "TALLY_KEY", value_name = "FILE", hide_env_values = true)]
     key: PathBuf,
@@ -18,9 +18,9 @@ pub(crate) struct Administrator {
     passphrases: Passphrases,
 }
 
-impl Administrator {
+impl AdminKeyFlag {
     /// Opens the key.
-    pub(crate) fn key(&self, output: Output) -> Outcome<SignerKey> {
+    pub(crate) fn open(&self, output: Output) -> Outcome<SignerKey> {
         self.passphrases.signer(output, &self.key)
     }
 }

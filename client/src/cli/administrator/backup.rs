@@ -22,9 +22,9 @@ use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
 /// Save the log in one file; inspect, verify and restore such files.
 #[derive(Debug, Subcommand)]
 pub(crate) enum BackupCommand {
-    Save(save::Save),
-    Keep(keep::Keep),
-    Inspect(Inspect),
+    Save(save::SaveBackup),
+    Keep(keep::KeepBackups),
+    Inspect(InspectBackup),
     Verify(VerifyBackup),
     Restore(restore::RestoreBackup),
 }
@@ -36,7 +36,7 @@ Signatures and rules are not checked; use `tally backup verify` for that.
 
 Example:
   tally backup inspect night.tar")]
-pub(crate) struct Inspect {
+pub(crate) struct InspectBackup {
     /// The backup file.
     file: PathBuf,
 }
@@ -112,7 +112,7 @@ fn describe(inventory: &Inventory) -> String {
     )
 }
 
-impl Inspect {
+impl InspectBackup {
     fn run(self, output: Output) -> Outcome {
         let inventory = read_backup(&self.file, Keep::Nothing)?;
         let json = inventory_json(&self.file, &inventory);

@@ -15,14 +15,14 @@ use client_core::connection::Connections;
 use client_core::random::SystemRandom;
 use client_core::retry::Delivery;
 use client_core::{bundle, chair};
-use health::{Observer, TestReports};
+use health::{CanaryState, Monitor};
 use note::SignerKey;
 use receipt::{Election, Fingerprint, Receipt};
 use serde::Serialize;
 
-use super::log_memory::LogMemory;
+use super::log_monitor::LogMonitor;
 use super::repeat::{RunStats, SharedStats, gauge, repeat};
-use super::scripts;
+use super::script_check;
 use super::watch_flags::WatchFlags;
 use crate::cli::chair::report;
 use crate::cli::shared::{
@@ -115,18 +115,19 @@ impl Canary {
             return Ok(());
         }
         let network = &self.remote.network;
-        let observer = self.watch_flags.observer(output, network).await?;
+        let monitor = self.watch_flags.monitor(output, network).await?;
         if let Some(address) = self.metrics {
-            let latest = observer.latest();
+            let latest = monitor.latest();
             let page = latest.routes();
-            let metrics = stats.metrics(move |stats| encode_metrics(stats) + &latest.metrics());
+            let metrics =
+                stats.metrics_route(move |stats| encode_metrics(stats) + &latest.metrics());
             listener::serve(address, page.merge(metrics)).await?;
         }
-        self.start_comparisons(&observer)?;
+        self.start_comparisons(&monitor)?;
         let (stats, every_seconds) = (stats.clone(), self.every);
-        tokio::spawn(observer.watch(move || {
+        tokio::spawn(monitor.watch(move || {
             let stats = stats.lock();
-            Some(TestReports {
+            Some(CanaryState {
                 every_seconds,
                 last_receipt: stats.last_success.map(|(time, _)| time.get()),
                 failed: stats.failure_streak,
@@ -136,17 +137,22 @@ impl Canary {
     }
 
     /// Starts to compare the log with the remembered one, and the served scripts with this program's.
-    fn start_comparisons(&self, observer: &Observer) -> Outcome<()> {
+    fn start_comparisons(&self, monitor: &Monitor) -> Outcome<()> {
         let (network, sites) = (&self.remote.network, self.watch_flags.sites());
         let folder = self.state.clone().or_else(|| args::data_folder("canary"));
         let folder = folder.unwrap_or_else(|| PathBuf::from("."));
-        LogMemory::new(folder, network.connect()?, self.fingerprint()?).report_to(observer);
+        LogMonitor::new(folder, network.connect()?, self.fingerprint()?).spawn_for(monitor);
         if !sites.is_empty() {
-            let (ca_pem, comparisons) = (files::read(network.ca_file()?)?, observer.comparisons());
+            let (ca_pem, comparisons) = (files::read(network.ca_file()?)?, monitor.comparisons());
             let on_result = move |comparison| {
                 comparisons.send_modify(|comparisons| comparisons.scripts = Some(comparison));
             };
-            tokio::spawn(scripts::watch(sites, ca_pem, network.connect()?, on_result));
+            tokio::spawn(script_check::watch(
+                sites,
+                ca_pem,
+                network.connect()?,
+                on_result,
+            ));
         }
         Ok(())
     }

@@ -22,7 +22,7 @@ Example:
   tally cert show n4/api.crt")]
 pub(crate) enum CertCommand {
     Init(InitCa),
-    Issue(Issue),
+    Issue(IssueCertificates),
     Show(ShowCertificate),
 }
 
@@ -38,7 +38,7 @@ pub(crate) struct InitCa {
 
 /// Issue a node's two certificates: api.crt for clients, peer.crt for the other nodes.
 #[derive(Debug, Args)]
-pub(crate) struct Issue {
+pub(crate) struct IssueCertificates {
     /// The folder to write to.
     folder: PathBuf,
     /// The folder with ca.crt and ca.key.
@@ -85,7 +85,7 @@ impl InitCa {
     }
 }
 
-impl Issue {
+impl IssueCertificates {
     fn run(self, output: Output) -> Outcome {
         let pair = Pair {
             certificate: files::read_text(&self.ca.join("ca.crt"))?,

@@ -91,7 +91,7 @@ impl DebugBundle {
             };
             texts.push((format!("files/{number}-{}", safe_name(&name)), text));
         }
-        let mut redaction = Redaction::keeping(self.node_addresses());
+        let mut redaction = Redaction::except(self.node_addresses());
         let texts: Vec<_> = texts
             .into_iter()
             .map(|(name, text)| (name, redaction.apply(&text)))

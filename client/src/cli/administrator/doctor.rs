@@ -14,7 +14,7 @@ use std::path::Path;
 use ::health::Site;
 use admin::members::View;
 use admin::members::checkup::{self, Check, Verdict};
-use admin::members::health::not_tested;
+use admin::members::health::untested_voters;
 use admin::members::phones::phones;
 use clap::Args;
 use client_core::bundle;
@@ -25,7 +25,7 @@ use note::UnixSeconds;
 use proto::v1::EarlyReport;
 use serde_json::{Value, json};
 
-use super::scripts;
+use super::script_check;
 use super::status::{health_exit, not_checked_line, restartable_line};
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{
@@ -50,14 +50,15 @@ pub(crate) struct Doctor {
     pages: Vec<NodeAddress>,
     /// The address at which the public reads the results. They must be current there.
     #[arg(
-        long,
+        id = "readers",
+        long = "readers",
         env = "TALLY_READERS",
         hide_env_values = true,
         value_name = "URL"
     )]
-    readers: Option<Site>,
+    results_site: Option<Site>,
     #[command(flatten)]
-    checklist: readiness::ReadinessFlags,
+    readiness_flags: readiness::ReadinessFlags,
     #[command(flatten)]
     network: Network,
 }
@@ -73,7 +74,7 @@ pub(crate) struct Checkup {
 impl Doctor {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let (view, checkup) = self.run_checks(output).await?;
-        if self.checklist.readiness {
+        if self.readiness_flags.readiness {
             let list = self.build_checklist(output, &view, &checkup).await?;
             return readiness::show(output, &list, &view);
         }
@@ -95,8 +96,8 @@ impl Doctor {
     ) -> Outcome<Readiness> {
         let findings = (view, checkup.checks.as_slice());
         let list = self
-            .checklist
-            .list(output, &self.network, &self.pages, findings);
+            .readiness_flags
+            .checklist(output, &self.network, &self.pages, findings);
         Box::pin(list).await.map(readiness::with_installed_paths)
     }
 
@@ -105,10 +106,10 @@ impl Doctor {
         let view = View::tested(&connections).await;
         let mut checkup = Checkup::run(&connections, &view, &self.pages).await;
         let ca_pem = files::read(self.network.ca_file()?)?;
-        let scripts = scripts::check(&self.pages, &ca_pem, &view).await;
+        let scripts = script_check::check(&self.pages, &ca_pem, &view).await;
         checkup.checks.extend(scripts);
-        if let Some(site) = &self.readers {
-            checkup.checks.push(check_readers(site, &ca_pem).await);
+        if let Some(site) = &self.results_site {
+            checkup.checks.push(check_results_site(site, &ca_pem).await);
         }
         if !output.json && !checkup.early.is_empty() {
             checkup.apply_wording(&Wording::default().with_zone_of(&self.network).await);
@@ -140,7 +141,10 @@ impl Checkup {
         Self {
             checks,
             restartable: checkup::restartable(view),
-            not_checked: not_tested(view).into_iter().map(str::to_owned).collect(),
+            not_checked: untested_voters(view)
+                .into_iter()
+                .map(str::to_owned)
+                .collect(),
             early,
         }
     }
@@ -192,7 +196,7 @@ impl Checkup {
 }
 
 /// Whether readers get current results.
-async fn check_readers(site: &Site, ca_pem: &[u8]) -> Check {
+async fn check_results_site(site: &Site, ca_pem: &[u8]) -> Check {
     let (verdict, message, remedy) = match ::health::check_results(site, ca_pem).await {
         Ok(()) => (
             Verdict::Passed,

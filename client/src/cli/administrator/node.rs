@@ -1,12 +1,12 @@
 //! `tally node`: makes a node's keys and sets up its folder, on its own machine.
 
+mod credentials;
 pub(crate) mod install;
-mod material;
 mod renew;
 mod service;
 pub(crate) mod settings;
 
-pub(crate) use self::material::own_file_names;
+pub(crate) use self::credentials::own_file_names;
 
 use std::path::PathBuf;
 
@@ -25,9 +25,9 @@ use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 #[derive(Debug, Subcommand)]
 pub(crate) enum NodeCommand {
     Keygen(Keygen),
-    Install(install::Install),
-    Renew(renew::Renew),
-    Service(Box<service::Service>),
+    Install(install::InstallNode),
+    Renew(renew::RenewCertificates),
+    Service(Box<service::InstallService>),
 }
 
 /// Make a node's two keys, encrypted, and print its line for the manifest.
@@ -49,13 +49,13 @@ Examples:
   tally node keygen --id n2 --origin tally.example/caucus-2028 --out keys --log-key usb/log.key")]
 pub(crate) struct Keygen {
     /// The node's id, such as n1.
-    #[arg(long, value_name = "ID", value_parser = node_id)]
+    #[arg(long, value_name = "ID", value_parser = parse_node_id)]
     id: NodeId,
     /// The node's ordinal in consensus [default: the number at the end of its id].
     #[arg(long, value_name = "NUMBER")]
     ordinal: Option<u64>,
     /// The log's name.
-    #[arg(long, value_parser = crate::cli::authority::origin)]
+    #[arg(long, value_parser = crate::cli::authority::parse_origin)]
     origin: Origin,
     /// The folder for log.key and cosigner.key; neither file may exist.
     #[arg(long, value_name = "DIR")]
@@ -162,7 +162,7 @@ impl Keygen {
     }
 }
 
-fn node_id(text: &str) -> Result<NodeId, String> {
+fn parse_node_id(text: &str) -> Result<NodeId, String> {
     NodeId::parse(text)
         .ok_or_else(|| "an id is 1 to 32 of a-z 0-9 and `-`, first a letter or digit".to_owned())
 }

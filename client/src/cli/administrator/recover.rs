@@ -9,12 +9,12 @@
 //! empty nodes, with the lost notes that are at hand. `retire` stops old nodes that come back. `refill` sends the notes
 //! that are found later.
 
+mod blocking_acts;
 mod list;
-mod lost;
+mod lost_notes;
 mod manifest;
 mod rebuild;
 mod refill;
-mod unguarded;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -29,8 +29,8 @@ use merkle::LeafIndex;
 use receipt::{BundledManifest, Election, Fingerprint};
 use serde_json::json;
 
-use self::refill::Refilled;
-use super::admin_key::Administrator;
+use self::refill::RefillSummary;
+use super::admin_key::AdminKeyFlag;
 use crate::cli::auditor::log::{self, root_of};
 use crate::cli::on_network;
 use crate::cli::shared::args::{Remote, Trust};
@@ -44,11 +44,11 @@ pub(crate) use list::{CopySummary, EvidenceFlags};
 #[derive(Debug, Subcommand)]
 pub(crate) enum RecoverCommand {
     List(list::ListMissing),
-    Rebuild(rebuild::Rebuild),
-    Manifest(manifest::Manifest),
-    Start(Start),
-    Retire(Retire),
-    Refill(refill::Refill),
+    Rebuild(rebuild::RebuildLog),
+    Manifest(manifest::WriteManifest),
+    Start(StartRecovery),
+    Retire(RetireNodes),
+    Refill(refill::ResendLost),
 }
 
 /// Start new, empty nodes with the recovered leaves and the manifest version that names them.
@@ -65,17 +65,17 @@ Example:
   tally recover start --from copy --bundle bundle --fingerprint CODE \\
       --nodes 10.0.1.1:7100,10.0.1.2:7100,10.0.1.3:7100 --ca ca.crt --key admin-1.key \\
       --receipts outboxes --out again")]
-pub(crate) struct Start {
+pub(crate) struct StartRecovery {
     /// The copy of the log that the recovering version names. Without it, only the first manifest is recovered.
     #[arg(long, value_name = "DIR")]
     from: Option<PathBuf>,
     #[command(flatten)]
-    sources: lost::Sources,
+    sources: lost_notes::NoteSources,
     /// The folder for the new receipts.
     #[arg(long, value_name = "DIR", requires = "sources")]
     out: Option<PathBuf>,
     #[command(flatten)]
-    administrator: Administrator,
+    admin_key: AdminKeyFlag,
     #[command(flatten)]
     remote: Remote,
 }
@@ -85,7 +85,7 @@ pub(crate) struct Start {
 #[command(after_help = "\
 Example:
   tally recover retire --bundle bundle --nodes 10.0.0.3:7100 --ca ca.crt")]
-pub(crate) struct Retire {
+pub(crate) struct RetireNodes {
     #[command(flatten)]
     remote: Remote,
 }
@@ -96,19 +96,19 @@ impl RecoverCommand {
             RecoverCommand::List(list) => list.run(output),
             RecoverCommand::Rebuild(rebuild) => rebuild.run(output),
             RecoverCommand::Manifest(manifest) => manifest.run(output),
-            RecoverCommand::Start(start) => on_network(start.start(output)),
-            RecoverCommand::Retire(retire) => on_network(retire.retire(output)),
-            RecoverCommand::Refill(refill) => on_network(refill.refill(output)),
+            RecoverCommand::Start(start) => on_network(start.run(output)),
+            RecoverCommand::Retire(retire) => on_network(retire.run(output)),
+            RecoverCommand::Refill(refill) => on_network(refill.run(output)),
         }
     }
 }
 
-impl Start {
-    async fn start(self, output: Output) -> Outcome {
+impl StartRecovery {
+    async fn run(self, output: Output) -> Outcome {
         let (opened, leaves) = open_copy(&self.remote.trust, self.from.as_deref())?;
         let manifest = recovering_version(&opened)?;
         check_copy(manifest, &leaves)?;
-        let key = self.administrator.key(output)?;
+        let key = self.admin_key.open(output)?;
         let connections = self.remote.network.connect()?.reading_with(&key);
         let start = cluster::Start {
             connections: &connections,
@@ -152,10 +152,10 @@ impl Start {
                 .then(|| format!("lost amendments that are in force again: {amendments}\n"));
             let amendments_line = amendments_line.unwrap_or_default();
             let next = "send lost reports again with `tally recover refill`";
-            let next = refilled.as_ref().map_or_else(|| next.to_owned(), Refilled::text);
+            let next = refilled.as_ref().map_or_else(|| next.to_owned(), RefillSummary::text);
             format!("{origin} continues from {leaves} leaves on {nodes} nodes; {next}\n{amendments_line}{headquarters}")
         })?;
-        Ok(refilled.as_ref().map_or(Exit::Done, Refilled::exit))
+        Ok(refilled.as_ref().map_or(Exit::Done, RefillSummary::exit))
     }
 
     /// Gives the nodes the copy, and then the lost notes if there is a folder for their receipts.
@@ -165,7 +165,7 @@ impl Start {
         opened: &VerifiedElection,
         leaves: &[Vec<u8>],
         output: Output,
-    ) -> Outcome<Option<Refilled>> {
+    ) -> Outcome<Option<RefillSummary>> {
         let (manifest, clock) = (recovering_version(opened)?, SystemClock::start());
         let check = |step: Result<(), cluster::Error>| {
             step.or_fail(Exit::Unhealthy, "the log was not recovered")
@@ -178,7 +178,7 @@ impl Start {
         files::make_folder(out)?;
         let notes = self.sources.notes(opened, (leaves, leaves.len()), output)?;
         let hashes: Vec<_> = notes.iter().map(|it| it.note.leaf_hash()).collect();
-        check(start.expect_only(manifest, &hashes, &clock).await)?;
+        check(start.accept_only(manifest, &hashes, &clock).await)?;
         check(start.recover(manifest, leaves, &clock).await)?;
         let fingerprint = Fingerprint::of(*opened.election.genesis());
         let newest = bundle::fetch(start.connections, fingerprint).await;
@@ -186,7 +186,7 @@ impl Start {
         let client = Client::new(start.connections.clone(), Arc::new(election));
         let log = refill::longest_log(start.connections).await;
         let refilled = refill::send(&client, &notes, log.as_deref(), out).await?;
-        check(start.expect_only(manifest, &[], &clock).await)?;
+        check(start.accept_only(manifest, &[], &clock).await)?;
         Ok(Some(refilled))
     }
 }
@@ -235,8 +235,8 @@ fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> Outcome<()> {
     }
 }
 
-impl Retire {
-    async fn retire(self, output: Output) -> Outcome {
+impl RetireNodes {
+    async fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.remote.trust)?;
         recovering_version(&opened)?;
         let connections = self.remote.network.connect()?;

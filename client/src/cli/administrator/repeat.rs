@@ -50,7 +50,7 @@ impl SharedStats {
     }
 
     /// The route `GET /metrics`, whose text `encode_metrics` writes.
-    pub(super) fn metrics(
+    pub(super) fn metrics_route(
         &self,
         encode_metrics: impl Fn(&RunStats) -> String + Clone + Send + Sync + 'static,
     ) -> Router {

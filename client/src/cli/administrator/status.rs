@@ -70,7 +70,7 @@ impl StatusReport {
         without_nulls(json!({
             "healthy": self.problems.is_empty(),
             "outage": outage,
-            "not_checked": health::not_tested(&self.view),
+            "not_checked": health::untested_voters(&self.view),
             "problems": self.problems,
             "restartable": self.restartable,
             "nodes": nodes.collect::<Vec<_>>(),
@@ -114,7 +114,7 @@ impl StatusReport {
             ]
         };
         let problems = self.problems.iter().map(|problem| format!("! {problem}"));
-        let not_checked = not_checked_line(&health::not_tested(&self.view));
+        let not_checked = not_checked_line(&health::untested_voters(&self.view));
         let verdict = not_checked.as_ref().map_or("healthy", |_| "no fault found");
         let healthy = format!("{verdict}: every node answers, one leads, all agree and cosign");
         let mut lines = vec![table(header, self.view.nodes.iter().map(row))];
@@ -225,7 +225,7 @@ fn node_problems(status: &NodeStatus, leaderless: bool) -> Vec<String> {
     if matches!(status.role.as_str(), "uninitialized" | "stopped") {
         return vec![format!("{node} is {}", status.role)];
     }
-    let causes = health::own_causes(status, leaderless);
+    let causes = health::own_faults(status, leaderless);
     let problems = causes.map(|it| format!("{node}: {}", it.sentence));
     let mut problems: Vec<String> = problems.collect();
     let is_listed = faults::find(status, &[Cause::CosigningStopped]).is_some();

@@ -27,8 +27,8 @@ pub(crate) struct Top {
     #[arg(long, value_name = "SECONDS", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=3_600))]
     every: u64,
     /// Stop after this many updates.
-    #[arg(long, value_name = "NUMBER")]
-    looks: Option<u64>,
+    #[arg(id = "looks", long = "looks", value_name = "NUMBER")]
+    max_updates: Option<u64>,
     #[command(flatten)]
     watch_flags: WatchFlags,
     #[command(flatten)]
@@ -50,15 +50,15 @@ impl Top {
 
     async fn watch(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let mut observer = self.watch_flags.observer(output, &self.network).await?;
+        let mut monitor = self.watch_flags.monitor(output, &self.network).await?;
         let page_address = self.watch_flags.listen;
         let max_seconds = page_address.map_or(u64::MAX, |_| MAX_SECONDS_WITH_PAGE);
         let program = std::env::current_exe().unwrap_or_default();
-        for update in 0..self.looks.unwrap_or(u64::MAX) {
+        for update in 0..self.max_updates.unwrap_or(u64::MAX) {
             if update > 0 {
                 tokio::time::sleep(Duration::from_secs(self.every.min(max_seconds))).await;
             }
-            let health = observer.poll(None).await;
+            let health = monitor.poll(None).await;
             let mut status = Value::Null;
             if output.json {
                 status = StatusReport::new(View::tested(&connections).await).json();

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use clap::Args;
-use health::{Observer, Site, Targets};
+use health::{Monitor, Site, Targets};
 
 use crate::cli::shared::{Exit, Network, OrFail, Outcome, Output, files, listener};
 
@@ -25,12 +25,13 @@ pub(crate) struct WatchFlags {
     second_pages: Option<Site>,
     /// The address at which the public reads the results.
     #[arg(
-        long,
+        id = "readers",
+        long = "readers",
         env = "TALLY_READERS",
         hide_env_values = true,
         value_name = "URL"
     )]
-    readers: Option<Site>,
+    results_site: Option<Site>,
     /// The folder of the backups.
     #[arg(
         long,
@@ -51,20 +52,20 @@ pub(crate) struct WatchFlags {
 
 impl WatchFlags {
     /// Prepares to watch, and serves the page if --listen asks for it.
-    pub(super) async fn observer(&self, output: Output, network: &Network) -> Outcome<Observer> {
-        let observer = Observer::new(Targets {
+    pub(super) async fn monitor(&self, output: Output, network: &Network) -> Outcome<Monitor> {
+        let monitor = Monitor::new(Targets {
             ca_pem: files::read(network.ca_file()?)?,
             nodes: network.nodes.clone(),
             addresses: [self.pages.clone(), self.second_pages.clone()],
-            readers: self.readers.clone(),
+            results_site: self.results_site.clone(),
             backups: self.backups.clone(),
         });
-        let observer = observer.or_fail(Exit::Usage, "cannot set up the connections")?;
+        let monitor = monitor.or_fail(Exit::Usage, "cannot set up the connections")?;
         if let Some(address) = self.listen {
-            listener::serve(address, observer.latest().routes()).await?;
+            listener::serve(address, monitor.latest().routes()).await?;
             output.say(&format!("the health page is at http://{address}/"));
         }
-        Ok(observer)
+        Ok(monitor)
     }
 
     /// The addresses on the cards.
@@ -80,7 +81,7 @@ impl WatchFlags {
         let variables = [
             ("PAGES", text(&self.pages)),
             ("SECOND_PAGES", text(&self.second_pages)),
-            ("READERS", text(&self.readers)),
+            ("READERS", text(&self.results_site)),
             ("BACKUPS", backups),
             ("LISTEN", self.listen.map(|it| it.to_string())),
         ];

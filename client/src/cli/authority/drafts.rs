@@ -13,7 +13,7 @@ use note::b64;
 use receipt::Fingerprint;
 
 use super::embargo;
-use super::fixed_files;
+use super::immutable_files;
 use super::manifest::read_version;
 use super::plan;
 use crate::cli::shared::{
@@ -76,16 +76,16 @@ policies.
 Example:
   tally election successors ceremony
   tally election sign ceremony/successors/2-n1-by-n4/manifest.txt --bundle ceremony --key A1.key")]
-pub(crate) struct Successors {
+pub(crate) struct WriteSuccessors {
     /// The folder of the version that they replace, as `tally election new` or `next` wrote it.
     folder: PathBuf,
     /// How many replacements in a row to prepare.
-    #[arg(long, value_name = "NUMBER", default_value_t = 2, value_parser = clap::value_parser!(u8).range(1..=3))]
-    deep: u8,
+    #[arg(id = "deep", long = "deep", value_name = "NUMBER", default_value_t = 2, value_parser = clap::value_parser!(u8).range(1..=3))]
+    depth: u8,
 }
 
 /// Writes version 1 from a plan.
-pub(super) fn write_first(output: Output, file: &Path, folder: &Path) -> Outcome {
+pub(super) fn write_first_version(output: Output, file: &Path, folder: &Path) -> Outcome {
     let plan = plan::read(output, file, names::roster, names::rules)?;
     names::warn_of_unprintable(&plan.roster);
     embargo::check_time(&plan.rules, plan.opens)
@@ -101,7 +101,7 @@ impl NextVersion {
         let opened = trust::open_folder(&self.trust)?;
         let previous = opened.election.latest();
         let plan = plan::read(output, &self.plan, Roster::parse, Rules::parse)?;
-        let plan = fixed_files::checked_plan(plan, &opened)?;
+        let plan = immutable_files::checked_plan(plan, &opened)?;
         let previous = Before {
             manifest: previous.manifest(),
             hash: *previous.hash(),
@@ -147,7 +147,7 @@ impl MakeChairKeys {
     }
 }
 
-impl Successors {
+impl WriteSuccessors {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let (manifest, hash) = read_version(&self.folder)?;
         if manifest.spares.is_empty() {
@@ -164,7 +164,7 @@ impl Successors {
             hash,
         };
         let now = SystemClock::start().unix();
-        let successors = ceremony::successors(previous, self.deep, &mut SystemRandom, now)?;
+        let successors = ceremony::successors(previous, self.depth, &mut SystemRandom, now)?;
         let folder = self.folder.join("successors");
         let mut versions = Vec::new();
         for successor in &successors {

@@ -30,18 +30,18 @@ pub(crate) struct EmbargoOptions {
     pub(super) no_embargo: bool,
     /// The time of an embargo for which none is given.
     #[arg(skip)]
-    pub(crate) usual_time: Option<LocalTime>,
+    pub(crate) default_time: Option<LocalTime>,
 }
 
 /// Whether a command asks about an embargo, and which answer it suggests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Offer {
+pub(crate) enum EmbargoOffer {
     None,
     Optional,
     Recommended,
 }
 
-impl Offer {
+impl EmbargoOffer {
     /// Observers may be forbidden to show figures before an election commission does.
     pub(crate) fn for_night(night: Night) -> Self {
         if night == Night::Observers {
@@ -53,22 +53,27 @@ impl Offer {
 }
 
 impl EmbargoOptions {
-    /// As [`Offer::for_night`]. A time for the first results is easily mistaken for an embargo, so it brings the offer too.
-    pub(crate) fn offer_for(&self, night: Night) -> Offer {
+    /// As [`EmbargoOffer::for_night`]. A time for the first results is easily mistaken for an embargo, so it brings the offer too.
+    pub(crate) fn offer_for(&self, night: Night) -> EmbargoOffer {
         let first_results = self.first_results.as_ref();
-        let minimum = first_results.map_or(Offer::None, |_| Offer::Optional);
-        Offer::for_night(night).max(minimum)
+        let minimum = first_results.map_or(EmbargoOffer::None, |_| EmbargoOffer::Optional);
+        EmbargoOffer::for_night(night).max(minimum)
     }
 
     /// These options with the answer to the question, unless they give one.
-    pub(super) fn with_answer(&self, offer: Offer, output: Output, yes: bool) -> Outcome<Self> {
+    pub(super) fn with_answer(
+        &self,
+        offer: EmbargoOffer,
+        output: Output,
+        yes: bool,
+    ) -> Outcome<Self> {
         let mut options = self.clone();
-        if offer != Offer::None && !self.embargo && !self.no_embargo {
+        if offer != EmbargoOffer::None && !self.embargo && !self.no_embargo {
             output.say("without an embargo (--embargo), anybody can read each report at once, also while other rooms vote and before results are published");
             let question = "Keep all figures from the public until two publishers release them?";
             options.embargo = !yes
                 && output.can_ask()
-                && output.ask_with_default(question, offer == Offer::Recommended)?;
+                && output.ask_with_default(question, offer == EmbargoOffer::Recommended)?;
         }
         Ok(options)
     }
@@ -77,7 +82,7 @@ impl EmbargoOptions {
     pub(crate) fn apply(
         &self,
         mut rules: Rules,
-        opening: &Opening,
+        opening: &OpeningTime,
         dialogue: Option<Output>,
     ) -> Outcome<Rules> {
         let flag_text = self.first_results.as_deref();
@@ -87,7 +92,10 @@ impl EmbargoOptions {
             .map_err(|why| Failure::new(Exit::Usage, "cannot read --first-results").why(why))?;
         let mut time = flag_time.or_else(|| rules.first_results().cloned());
         if self.embargo && time.is_none() {
-            time = match (&self.usual_time, dialogue.filter(|output| output.can_ask())) {
+            time = match (
+                &self.default_time,
+                dialogue.filter(|output| output.can_ask()),
+            ) {
                 (None, Some(_)) => Some(opening.ask_release()?),
                 (usual, _) => usual.clone(),
             };
@@ -110,13 +118,13 @@ impl EmbargoOptions {
 
 /// When and where an election opens. It completes a time that lacks its zone or its day.
 #[derive(Debug, Clone)]
-pub(crate) struct Opening {
+pub(crate) struct OpeningTime {
     /// `None` if it is decided later.
     time: Option<UnixSeconds>,
     zone: TimeZone,
 }
 
-impl Opening {
+impl OpeningTime {
     pub(crate) const fn new(time: Option<UnixSeconds>, zone: TimeZone) -> Self {
         Self { time, zone }
     }
@@ -171,7 +179,7 @@ impl Opening {
 
 /// Refuses a mistyped time before the command asks any question.
 fn check_time_text(text: &str) -> Result<String, String> {
-    let opening = Opening::new(Some(SystemClock::start().unix()), TimeZone::UTC);
+    let opening = OpeningTime::new(Some(SystemClock::start().unix()), TimeZone::UTC);
     opening.parse_time(text).map(|_| text.to_owned())
 }
 
@@ -206,7 +214,7 @@ mod tests {
     fn read_takes_a_missing_day_and_zone_from_the_opening() {
         // January 31 at 7 PM in Chicago, which is February 1 in UTC.
         let opens = UnixSeconds::new(1_832_979_600);
-        let opening = Opening::new(Some(opens), TimeZone::get("America/Chicago").unwrap());
+        let opening = OpeningTime::new(Some(opens), TimeZone::get("America/Chicago").unwrap());
         let parse_time = |text| opening.parse_time(text).map(|time| time.to_string());
         for text in ["9 PM", "21:00", "Jan 31 2028 9pm", "2028-01-31T21:00-06:00"] {
             assert_eq!(
@@ -223,7 +231,7 @@ mod tests {
             parse_time(text).expect_err(text);
         }
         assert!(parse_time("9:00").unwrap_err().contains("AM or PM"));
-        Opening::new(None, TimeZone::UTC)
+        OpeningTime::new(None, TimeZone::UTC)
             .parse_time("9 PM")
             .unwrap_err();
     }

@@ -25,7 +25,7 @@ many as you need.
 Examples:
   tally election guide chairs --bundle caucus-bundle --pages https://report.example --out chairs.pdf
   tally election guide volunteers --bundle caucus-bundle --pages https://report.example --out room.pdf")]
-pub(crate) struct Guide {
+pub(crate) struct PrintGuide {
     /// The readers of the guide.
     #[arg(value_enum)]
     reader: Audience,
@@ -71,7 +71,7 @@ struct GuideFacts {
     has_contests: bool,
 }
 
-impl Guide {
+impl PrintGuide {
     pub(super) fn run(self, output: Output) -> Outcome {
         let election = trust::open_folder(&self.trust)?.election;
         let rules = election.latest().rules();
@@ -162,7 +162,7 @@ fn with_contests(mut pages: [Sheet; 2], guide: &GuideFacts, advice: [&str; 2]) -
 }
 
 /// Numbered steps.
-fn steps<const STEPS: usize>(title: &str, texts: [&str; STEPS]) -> Section {
+fn steps_section<const STEPS: usize>(title: &str, texts: [&str; STEPS]) -> Section {
     let items = (1..).zip(texts);
     Section {
         title: title.to_owned(),
@@ -173,7 +173,7 @@ fn steps<const STEPS: usize>(title: &str, texts: [&str; STEPS]) -> Section {
 }
 
 /// The page's messages, each with its meaning for the reader.
-fn answers<const ANSWERS: usize>(title: &str, texts: [(&str, &str); ANSWERS]) -> Section {
+fn answers_section<const ANSWERS: usize>(title: &str, texts: [(&str, &str); ANSWERS]) -> Section {
     Section {
         title: title.to_owned(),
         items: facts(texts),

@@ -4,11 +4,11 @@
 mod ballot;
 mod change_sheet;
 mod delegates;
-mod partial;
+mod partial_count;
 mod precincts;
 mod questions;
 mod result;
-mod winning;
+mod winning_rule;
 
 use std::path::{Path, PathBuf};
 
@@ -23,11 +23,11 @@ use lists::import::{self, DelegateSettings, Night, Winning};
 use self::ballot::BallotOptions;
 pub(crate) use self::ballot::Defaults;
 use self::delegates::DelegateOptions;
-use self::partial::PartialOptions;
+use self::partial_count::PartialOptions;
 use self::precincts::PrecinctOptions;
 pub(crate) use self::result::ImportResult;
-use self::winning::WinningOptions;
-use super::embargo::{EmbargoOptions, Offer, Opening};
+use self::winning_rule::WinningOptions;
+use super::embargo::{EmbargoOffer, EmbargoOptions, OpeningTime};
 use super::safeguards::{self, SafeguardOptions};
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, warn};
 
@@ -81,12 +81,12 @@ pub(crate) struct ImportPrecincts {
     #[arg(long, value_name = "DIR", default_value = "caucus")]
     out: PathBuf,
     #[command(flatten)]
-    options: ListOptions,
+    options: ImportOptions,
 }
 
 // How a list of precincts becomes an election. A doc comment here would replace the command's own in `--help`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
-pub(crate) struct ListOptions {
+pub(crate) struct ImportOptions {
     /// What the precincts report. The command asks if it is missing.
     #[arg(long, value_name = "KIND", value_parser = questions::night_parser())]
     night: Option<Night>,
@@ -129,27 +129,27 @@ impl ImportPrecincts {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let folder = files::EmptyFolder::require(&self.out)?;
         let defaults = if self.options.yes {
-            Defaults::Released
+            Defaults::Legacy
         } else {
             Defaults::Recommended
         };
         let mut imported = self.options.read(&self.list, defaults, output)?;
-        let opening = Opening::new(None, TimeZone::system());
+        let opening = OpeningTime::new(None, TimeZone::system());
         let offer = self.options.embargo.offer_for(imported.night);
         imported.rules = self
             .options
             .with_embargo(imported.rules, offer, &opening, output)?;
         opening.say_embargo(output, &imported.rules);
-        safeguards::advise(&imported.rules, |advice| output.say(advice));
+        safeguards::warn_if_absent(&imported.rules, |advice| output.say(advice));
         imported.write(&self.out).inspect_err(|_| folder.clear())?;
         let contests = self.options.contests.as_deref();
         imported.print_result(output, &self.list, contests, &self.out)
     }
 }
 
-impl ListOptions {
+impl ImportOptions {
     /// These options, with invented answers where they give none.
-    pub(crate) fn or_sample(&self) -> Self {
+    pub(crate) fn with_sample_answers(&self) -> Self {
         let mut options = self.clone();
         options.yes = true;
         options.night.get_or_insert(Night::Vote);
@@ -241,7 +241,7 @@ impl ListOptions {
         let (rules, mut settings) = match contests {
             Some(_) => {
                 contest_file::warn_of_unassigned(&contest_list, &sheets, warn);
-                self.complete_questions(&mut contest_list, output)?;
+                self.ask_thresholds(&mut contest_list, output)?;
                 let ballot = self.ballot.ballot(night, &[], defaults, dialogue)?;
                 let rules =
                     candidates::rules_of_contests(night, &contest_list, &sheets, &ballot, warn)?;
@@ -255,7 +255,7 @@ impl ListOptions {
         }
         let rules = delegates::apply(rules, &roster, &settings, None)?;
         let rules = self.with_telephone(rules, output)?;
-        let rules = safeguards::set(rules, defaults == Defaults::Recommended);
+        let rules = safeguards::set_enabled(rules, defaults == Defaults::Recommended);
         if rules.has_contests() {
             roster = import::with_canary_sheet(&roster, &rules)
                 .map_err(|why| Failure::new(Exit::Usage, "cannot add the canary").why(why))?;
@@ -267,7 +267,7 @@ impl ListOptions {
             roster,
             rules,
         };
-        imported.print_map(output);
+        imported.say_map_status(output);
         Ok(imported)
     }
 
@@ -321,7 +321,7 @@ impl ListOptions {
             winning.needs = winning.needs.or_else(|| Winning::of_name(name).needs);
             let remedy =
                 "give --needs majority or --needs 2/3, or --needs none if it is only a poll";
-            winning::complete(&mut winning, name, dialogue, remedy)?;
+            winning_rule::ask_threshold(&mut winning, name, dialogue, remedy)?;
         }
         let rules = candidates::rules_of_count(night, &names, &ballot, winning, warn)?;
         Ok((rules, vec![delegates]))
@@ -354,12 +354,12 @@ impl ListOptions {
     pub(crate) fn with_embargo(
         &self,
         rules: Rules,
-        offer: Offer,
-        opening: &Opening,
+        offer: EmbargoOffer,
+        opening: &OpeningTime,
         output: Output,
     ) -> Outcome<Rules> {
         let had_embargo = !self.embargo.no_embargo && self.precincts.earlier_has_embargo();
-        let offer = rules.embargo().map_or(offer, |_| Offer::None);
+        let offer = rules.embargo().map_or(offer, |_| EmbargoOffer::None);
         let options = self.embargo.with_answer(offer, output, self.yes)?;
         let rules = options.apply(rules, opening, (!self.yes).then_some(output))?;
         if had_embargo && rules.embargo().is_none() {

@@ -4,8 +4,8 @@
 mod amend;
 mod drafts;
 pub(crate) mod embargo;
-mod fixed_files;
 mod guide;
+mod immutable_files;
 pub(crate) mod import;
 mod manifest;
 pub(crate) mod plan;
@@ -45,15 +45,15 @@ use crate::cli::shared::{
 pub(crate) enum ElectionCommand {
     Import(Box<import::ImportPrecincts>),
     New(Box<NewElection>),
-    Plan(plan::Plan),
+    Plan(plan::PrintPlan),
     Chairs(drafts::MakeChairKeys),
     Sign(signing::SignManifest),
     Assemble(signing::Assemble),
-    Successors(drafts::Successors),
+    Successors(drafts::WriteSuccessors),
     Next(drafts::NextVersion),
     Amend(Box<SignedAct<amend::AmendElection>>),
     Promote(promote::PromoteRehearsal),
-    Guide(guide::Guide),
+    Guide(guide::PrintGuide),
     Sheets(Box<sheets::PrintSheets>),
     Bundle(FetchBundle),
     Fingerprint(ShowFingerprint),
@@ -101,7 +101,7 @@ pub(crate) struct NewElection {
     #[arg(long, value_name = "NAME", default_value = "caucus-desk")]
     election: ElectionId,
     /// The log's name [default: tally.example/<election>].
-    #[arg(long, value_parser = origin)]
+    #[arg(long, value_parser = parse_origin)]
     origin: Option<Origin>,
     /// Create the live election. Without this flag it is a rehearsal, and everything says REHEARSAL.
     #[arg(long)]
@@ -113,7 +113,7 @@ pub(crate) struct NewElection {
     #[arg(long, value_name = "PORT", default_value_t = 7100)]
     base_port: u16,
     /// A node's addresses for clients, peers and operations. Repeat it for each node, instead of --nodes.
-    #[arg(long = "node", value_name = "IP:PORT,IP:PORT,IP:PORT", value_parser = addresses)]
+    #[arg(long = "node", value_name = "IP:PORT,IP:PORT,IP:PORT", value_parser = parse_addresses)]
     listed: Vec<[SocketAddr; 3]>,
     /// The number of units in the generated roster.
     #[arg(long, value_name = "NUMBER", default_value_t = 24, value_parser = clap::value_parser!(u32).range(1..=9999))]
@@ -216,7 +216,7 @@ impl ElectionCommand {
 impl NewElection {
     fn run(self, output: Output) -> Outcome {
         let development = match (&self.plan, &self.out, &self.development) {
-            (Some(plan), Some(out), _) => return drafts::write_first(output, plan, out),
+            (Some(plan), Some(out), _) => return drafts::write_first_version(output, plan, out),
             (_, _, Some(folder)) => folder,
             (_, _, None) => {
                 return Err(
@@ -239,7 +239,7 @@ impl NewElection {
         if let Some(file) = &self.rules {
             files::report_normalisation(output, file, &plan.rules.to_string())?;
         }
-        safeguards::advise(&plan.rules, |advice| output.say(advice));
+        safeguards::warn_if_absent(&plan.rules, |advice| output.say(advice));
         let progress = Progress::for_keys(output, &plan.roster);
         // With a seed the output depends on the command line alone, so --opens replaces the clock.
         let election = match self.seed {
@@ -267,7 +267,7 @@ impl NewElection {
             Some(telephone) => rules.with_telephone(telephone.clone()),
             None => rules,
         };
-        let opening = embargo::Opening::new(Some(opens), self.calendar.local_zone());
+        let opening = embargo::OpeningTime::new(Some(opens), self.calendar.local_zone());
         let rules = self.safeguards.apply(rules);
         let rules = self.embargo.apply(rules, &opening, None)?;
         let roster = match (&self.releases, &self.roster) {
@@ -287,7 +287,7 @@ impl NewElection {
         let origin = self
             .origin
             .clone()
-            .map_or_else(|| origin(&format!("tally.example/{name}")), Ok)
+            .map_or_else(|| parse_origin(&format!("tally.example/{name}")), Ok)
             .map_err(|why| {
                 usage_error("the election's name cannot be used as the log's name", why)
             })?;
@@ -435,7 +435,7 @@ impl ShowElection {
 }
 
 /// The roles to list. Most elections cannot have readers.
-fn roles(manifest: &Manifest) -> impl Iterator<Item = &Role> {
+fn listed_roles(manifest: &Manifest) -> impl Iterator<Item = &Role> {
     let roles = Role::ALL.iter();
     roles.filter(|role| **role != Role::Reader || manifest.keys_of(Role::Reader).next().is_some())
 }
@@ -456,7 +456,10 @@ fn manifest_facts(manifest: &Manifest, previous: Option<&Manifest>) -> Facts {
         .with("nodes", ids(&manifest.nodes))
         .with("spares", ids(&manifest.spares))
         .with("witnesses", witnesses.collect::<Vec<_>>())
-        .with("people", roles(manifest).map(key_count).collect::<Vec<_>>())
+        .with(
+            "people",
+            listed_roles(manifest).map(key_count).collect::<Vec<_>>(),
+        )
         .with("receipt_quorum", manifest.receipt_quorum())
         .with("final_quorum", manifest.final_quorum())
         .with("opens", timestamp(manifest.opens).to_string())
@@ -464,7 +467,7 @@ fn manifest_facts(manifest: &Manifest, previous: Option<&Manifest>) -> Facts {
         .with_any("changes", changes)
 }
 
-pub(crate) fn origin(text: &str) -> Result<Origin, String> {
+pub(crate) fn parse_origin(text: &str) -> Result<Origin, String> {
     Origin::parse_election(text)
         .map_err(|_| format!("`{text}` is not an origin: at most 64 of a-z 0-9 . / -"))
 }
@@ -478,7 +481,7 @@ fn parse_witness(text: &str) -> Result<WitnessPlan, String> {
 }
 
 /// Reads `clients,peers,operations`.
-pub(crate) fn addresses(text: &str) -> Result<[SocketAddr; 3], String> {
+pub(crate) fn parse_addresses(text: &str) -> Result<[SocketAddr; 3], String> {
     let parse = |address: &str| {
         address
             .parse::<SocketAddr>()

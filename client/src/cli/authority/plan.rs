@@ -30,7 +30,7 @@ pub(crate) fn warn_of_log_keys(manifest: &Manifest) {
 
 /// Print a plan with comments, to fill in.
 #[derive(Debug, Args)]
-pub(crate) struct Plan {
+pub(crate) struct PrintPlan {
     /// Print the example.
     #[arg(long, required = true)]
     example: bool,
@@ -78,7 +78,7 @@ people = "people.txt"
 machines = "machines.txt"
 "#;
 
-impl Plan {
+impl PrintPlan {
     pub(crate) fn run(self) -> Outcome {
         // The flag is required so that the command says what it prints.
         if self.example {
@@ -221,8 +221,8 @@ impl Machines {
     fn add(&mut self, line: &str) -> Option<()> {
         let (keyword, fields) = line.split_once(' ')?;
         match keyword {
-            "node" => self.nodes.push(node(fields)?),
-            "spare" => self.spares.push(node(fields)?),
+            "node" => self.nodes.push(parse_node_line(fields)?),
+            "spare" => self.spares.push(parse_node_line(fields)?),
             "witness" => {
                 let (id, key) = fields.split_once(' ')?;
                 self.witnesses.push(WitnessLine {
@@ -236,7 +236,7 @@ impl Machines {
     }
 }
 
-pub(crate) fn node(text: &str) -> Option<NodeLine> {
+pub(crate) fn parse_node_line(text: &str) -> Option<NodeLine> {
     let fields: Vec<&str> = text.split(' ').collect();
     let [ordinal, id, log, cosigner] = <[&str; 4]>::try_from(fields).ok()?;
     Some(NodeLine {

@@ -13,7 +13,7 @@ use receipt::leaf::Role;
 use receipt::{ElectionKind, Version};
 use serde::Deserialize;
 
-use super::embargo::{self, EmbargoOptions, Opening};
+use super::embargo::{self, EmbargoOptions, OpeningTime};
 use super::safeguards::{self, SafeguardOptions};
 use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
@@ -45,7 +45,7 @@ pub(crate) struct PromoteRehearsal {
     #[arg(long, value_name = "NAME")]
     election: ElectionId,
     /// The live log's name.
-    #[arg(long, value_parser = super::origin)]
+    #[arg(long, value_parser = super::parse_origin)]
     origin: Origin,
     /// When the caucuses begin, such as "2028-01-31 7pm", in --time-zone or else this machine's zone.
     #[arg(long, value_name = "TIME")]
@@ -123,9 +123,9 @@ impl PromoteRehearsal {
         let zone = self.calendar.local_zone();
         let (opens, closes) = (self.opens.resolve(&zone)?, self.closes.resolve(&zone)?);
         output.say(&hours_in_words(opens, closes, &self.opens.zone_or(&zone)));
-        let opening = Opening::new(Some(opens), zone);
+        let opening = OpeningTime::new(Some(opens), zone);
         let rules = self.safeguards.apply(latest.rules().clone());
-        safeguards::advise(&rules, |advice| output.say(advice));
+        safeguards::warn_if_absent(&rules, |advice| output.say(advice));
         Ok(ceremony::Plan {
             election: self.election.clone(),
             origin: self.origin.clone(),

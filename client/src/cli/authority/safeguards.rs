@@ -22,11 +22,11 @@ impl SafeguardOptions {
     /// The rules with these options. Without an option they stay as they are.
     pub(crate) fn apply(self, rules: Rules) -> Rules {
         let is_wanted = self.safeguards || rules.has_safeguards() && !self.no_safeguards;
-        set(rules, is_wanted)
+        set_enabled(rules, is_wanted)
     }
 }
 
-pub(crate) fn set(rules: Rules, is_wanted: bool) -> Rules {
+pub(crate) fn set_enabled(rules: Rules, is_wanted: bool) -> Rules {
     if is_wanted {
         rules.with_safeguards()
     } else {
@@ -35,7 +35,7 @@ pub(crate) fn set(rules: Rules, is_wanted: bool) -> Rules {
 }
 
 /// Says so if unsigned rules have no safeguards.
-pub(crate) fn advise(rules: &Rules, say: impl FnOnce(&str)) {
+pub(crate) fn warn_if_absent(rules: &Rules, say: impl FnOnce(&str)) {
     if !rules.has_safeguards() {
         say(&format!(
             "this election has NO safeguards: {RISKS}; to have them, give --safeguards"

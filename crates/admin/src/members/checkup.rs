@@ -278,7 +278,7 @@ fn check_agreement(view: &View) -> Check {
 fn check_faults(view: &View) -> Check {
     let leaderless = health::leaderless(view).is_some();
     let faults = view.statuses().flat_map(|status| {
-        let faults = health::own_causes(status, leaderless);
+        let faults = health::own_faults(status, leaderless);
         faults.map(|fault| format!("{}: {}", fault.node, fault.sentence))
     });
     check(

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use proto::health::{Cause, Severity};
 use proto::v1::NodeStatus;
 
-use super::sentences;
+use super::legacy_messages;
 
 /// One check that has not passed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,8 +38,8 @@ pub fn list(status: &NodeStatus) -> Vec<Fault<'_>> {
         let problems = status.problems.iter().map(|it| (it, Severity::Failed));
         let warnings = status.warnings.iter().map(|it| (it, Severity::Warning));
         let faults = problems.chain(warnings).map(|(sentence, severity)| Fault {
-            name: sentences::check_name(sentence),
-            cause: sentences::parse_cause(sentence),
+            name: legacy_messages::check_name(sentence),
+            cause: legacy_messages::parse_cause(sentence),
             severity,
             node: &status.node,
             sentence,

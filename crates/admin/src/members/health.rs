@@ -11,9 +11,9 @@ use proto::v1::node_status::Member;
 
 use super::faults::{self, Fault};
 use super::outage::Outage;
+pub use super::receipt_wait::named_leader;
 use super::view::{self, View};
-pub use super::wait::named_leader;
-use super::{links, sentences};
+use super::{legacy_messages, links};
 
 /// The faults that follow on a node that has no leader or no link to it.
 const NO_LEADER_CAUSES: [Cause; 5] = [
@@ -34,7 +34,7 @@ pub fn headlines(view: &View) -> Vec<String> {
 }
 
 /// The ids of the voters that did not test the path of a report when they were asked to, as earlier releases do not.
-pub fn not_tested(view: &View) -> Vec<&str> {
+pub fn untested_voters(view: &View) -> Vec<&str> {
     let statuses = view.statuses();
     let is_voter = |it: &NodeStatus| view::voters(it).contains(&it.ordinal);
     let untested = statuses.filter(|it| it.path_works.is_none() && is_voter(it));
@@ -159,7 +159,7 @@ pub fn causes(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
 }
 
 /// The [`causes`] that concern this node alone. A drain is no fault, and [`links::faults`] judges the links.
-pub fn own_causes(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = Fault<'_>> {
+pub fn own_faults(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = Fault<'_>> {
     let causes = causes(status, leaderless).into_iter();
     causes.filter(|fault| ![Cause::Drained, Cause::LinkBroken].contains(&fault.cause))
 }
@@ -212,13 +212,13 @@ pub fn faults_of(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = 
 /// Whether a node's sentence is about its links.
 #[deprecated(note = "compare the cause of a `faults::Fault`")]
 pub fn is_about_links(sentence: &str) -> bool {
-    sentences::parse_cause(sentence) == Cause::LinkBroken
+    legacy_messages::parse_cause(sentence) == Cause::LinkBroken
 }
 
 /// Whether a node's sentence says only that an administrator has drained it.
 #[deprecated(note = "compare the cause of a `faults::Fault`")]
 pub fn is_drained(sentence: &str) -> bool {
-    sentences::parse_cause(sentence) == Cause::Drained
+    legacy_messages::parse_cause(sentence) == Cause::Drained
 }
 
 #[cfg(test)]

@@ -4,8 +4,8 @@ use proto::health::Cause;
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
 
+use super::receipt_wait::ReceiptWait;
 use super::view::{self, RespondingNode, View};
-use super::wait::Wait;
 use super::{faults, links};
 
 const NOT_RESPONDING: &str = "is not responding";
@@ -35,7 +35,7 @@ pub enum Loss {
 impl Voters {
     /// `None` if no node leads.
     pub fn of(view: &View) -> Option<Self> {
-        let wait = Wait::detect(view).filter(|wait| wait.leader.is_some());
+        let wait = ReceiptWait::detect(view).filter(|wait| wait.leader.is_some());
         let without_leader = wait.map(|wait| Self::without_leader(view, &wait));
         if without_leader.as_ref().is_some_and(Self::are_majority) {
             return without_leader;
@@ -45,7 +45,7 @@ impl Voters {
     }
 
     /// The voters that could give receipts if the leader stopped.
-    pub(super) fn without_leader(view: &View, wait: &Wait<'_>) -> Self {
+    pub(super) fn without_leader(view: &View, wait: &ReceiptWait<'_>) -> Self {
         Self::classify(view, wait.status, |member| {
             let Ok(node) = view.node(&member.name) else {
                 return Some(NOT_RESPONDING);

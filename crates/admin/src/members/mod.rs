@@ -1,22 +1,22 @@
 //! Manages the nodes of a running cluster: which take part, which leads, which may be stopped.
 //!
 //! ```text
-//! view       the status of every node, and which of them leads
-//! lookup     finds a node by its id in the manifest
-//! faults     the checks that a node has not passed, as data
-//! sentences  the same for nodes of earlier releases, which send only sentences
-//! health     which of these faults are causes, and what they mean for the cluster
-//! wait       whether a majority waits for receipts
-//! outage     the verdict while no receipts come, with the node to stop
-//! links      which node or link is to blame for failing probes
-//! signing    which of these faults keep a node from signing
-//! checkup    the faults as a list of checks, with what to do
-//! majority   whether the healthy voters stay a majority without one of them
-//! phones     whether browsers accept the certificates of the pages
-//! orders     one order: based on the status, signed, sent to the node that it is for
-//! replace    a spare joins, a version that counts it is activated, and the leader gives it the vote
-//! builds     which builds of the node may take part
-//! restart    drains and restarts one node after the other, and waits for each
+//! view             the status of every node, and which of them leads
+//! lookup           finds a node by its id in the manifest
+//! faults           the checks that a node has not passed, as data
+//! legacy_messages  the same for nodes of earlier releases, which send only sentences
+//! health           which of these faults are causes, and what they mean for the cluster
+//! receipt_wait     whether a majority waits for receipts
+//! outage           the verdict while no receipts come, with the node to stop
+//! links            which node or link is to blame for failing probes
+//! signing          which of these faults keep a node from signing
+//! checkup          the faults as a list of checks, with what to do
+//! majority         whether the healthy voters stay a majority without one of them
+//! phones           whether browsers accept the certificates of the pages
+//! orders           one order: based on the status, signed, sent to the node that it is for
+//! replace          a spare joins, a version that counts it is activated, and the leader gives it the vote
+//! builds           which builds of the node may take part
+//! restart          drains and restarts one node after the other, and waits for each
 //! ```
 //! Every step looks at the cluster first and does only what is not done yet. After an interruption, run
 //! the command again: it continues. Nothing is stored between two runs.
@@ -25,18 +25,18 @@ pub mod builds;
 pub mod checkup;
 pub mod faults;
 pub mod health;
+mod legacy_messages;
 pub mod links;
 mod lookup;
 pub mod majority;
 pub mod orders;
 pub mod outage;
 pub mod phones;
+mod receipt_wait;
 pub mod replace;
 pub mod restart;
-mod sentences;
 pub mod signing;
 pub mod view;
-mod wait;
 
 use std::time::Duration;
 

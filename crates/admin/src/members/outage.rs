@@ -4,7 +4,7 @@ use std::fmt;
 
 use super::View;
 use super::majority::Voters;
-use super::wait::Wait;
+use super::receipt_wait::ReceiptWait;
 
 /// The runbook of an outage.
 pub const RUNBOOK: &str = "TallyReceiptsPending";
@@ -21,7 +21,7 @@ pub struct Outage {
 impl Outage {
     /// `None` if no reports wait, and if only a minority says that they do.
     pub fn detect(view: &View) -> Option<Self> {
-        Wait::detect(view).map(|wait| Self {
+        ReceiptWait::detect(view).map(|wait| Self {
             seconds: wait.seconds,
             leader: wait.leader.map(str::to_owned),
             voters: Voters::without_leader(view, &wait),

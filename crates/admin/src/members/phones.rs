@@ -71,7 +71,7 @@ impl CertificateReader {
     }
 
     /// The last second in which the chain that a machine shows for `host` is valid. `None` without a valid chain.
-    pub async fn ends(&self, host: &str, machine: SocketAddr) -> Option<UnixSeconds> {
+    pub async fn expiry(&self, host: &str, machine: SocketAddr) -> Option<UnixSeconds> {
         let host = host.trim_start_matches('[').trim_end_matches(']');
         match check_certificate(host, machine, self.0.clone()?).await {
             PhoneCheck::Accepted(expiry) => expiry,
@@ -178,7 +178,7 @@ async fn check_certificate(
     match timeout(HANDSHAKE_TIMEOUT, handshake).await {
         Ok(Ok(stream)) => {
             let chain = stream.get_ref().1.peer_certificates();
-            PhoneCheck::Accepted(chain.and_then(|chain| certificate::chain_ends(chain).ok()))
+            PhoneCheck::Accepted(chain.and_then(|chain| certificate::chain_expiry(chain).ok()))
         }
         Ok(Err(error)) => certificate_error(&error).map_or(PhoneCheck::NoAnswer, |error| {
             PhoneCheck::Refused(Unfit::of(error, host))

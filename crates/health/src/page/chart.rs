@@ -4,7 +4,7 @@
 use caucus::with_commas;
 use maud::{Markup, html};
 
-use crate::health::{ChartData, Minute};
+use crate::health::{ChartData, MinuteStats};
 use crate::history::CHART_MINUTES;
 use crate::text::NO_FIGURE;
 
@@ -15,7 +15,11 @@ const BOTTOM: u64 = 116;
 /// A minute's place from the left, and its figure.
 type Point = (u64, u64);
 
-pub(super) fn bars(title: &str, charts: &ChartData, figure: fn(&Minute) -> Option<u64>) -> Markup {
+pub(super) fn bars(
+    title: &str,
+    charts: &ChartData,
+    figure: fn(&MinuteStats) -> Option<u64>,
+) -> Markup {
     chart(title, charts, figure, |points, scale_max| {
         html! {
             @for (column, value) in points {
@@ -27,7 +31,11 @@ pub(super) fn bars(title: &str, charts: &ChartData, figure: fn(&Minute) -> Optio
 }
 
 /// Minutes without a figure leave a gap.
-pub(super) fn line(title: &str, charts: &ChartData, figure: fn(&Minute) -> Option<u64>) -> Markup {
+pub(super) fn line(
+    title: &str,
+    charts: &ChartData,
+    figure: fn(&MinuteStats) -> Option<u64>,
+) -> Markup {
     chart(title, charts, figure, |points, scale_max| {
         html! {
             @for (column, value) in points { circle cx=(x_percent(*column, 5)) cy=(y_pixel(*value, scale_max)) r="2" {} }
@@ -43,11 +51,11 @@ pub(super) fn line(title: &str, charts: &ChartData, figure: fn(&Minute) -> Optio
 fn chart(
     title: &str,
     charts: &ChartData,
-    figure: fn(&Minute) -> Option<u64>,
+    figure: fn(&MinuteStats) -> Option<u64>,
     draw: impl Fn(&[Point], u64) -> Markup,
 ) -> Markup {
     let now = charts.minutes.last();
-    let column = |minute: &Minute| {
+    let column = |minute: &MinuteStats| {
         let ago = now.map_or(0, |now| now.start.saturating_sub(minute.start)) / 60;
         (CHART_MINUTES - 1).saturating_sub(ago)
     };
@@ -80,7 +88,7 @@ fn chart(
     }
 }
 
-fn stopped_nodes(minute: &Minute) -> String {
+fn stopped_nodes(minute: &MinuteStats) -> String {
     let mut names = minute.stopped.clone();
     names.sort();
     names.dedup();

@@ -8,7 +8,7 @@ use std::time::Duration;
 use caucus::with_commas;
 use maud::{DOCTYPE, Markup, html};
 
-use crate::health::{Badge, Health, NodeCard, Problem, Progress, Row, State};
+use crate::health::{Badge, Health, NodePanel, Problem, Progress, Row, State};
 use crate::text::{
     NO_FIGURE, PROGRESS_TITLE, QUEUES_TITLE, RECEIPTS_TITLE, SERVICES_TITLE, WAIT_TITLE,
 };
@@ -77,7 +77,7 @@ fn frame(state: State, headline: &str, [heading, problems, details]: [Markup; 3]
 
 fn unknown_view() -> Markup {
     let problem = Problem {
-        says: "This page has no current data. Its program has stopped or has just started, or this device has lost its \
+        message: "This page has no current data. Its program has stopped or has just started, or this device has lost its \
                connection. The page keeps trying."
             .to_owned(),
         runbook: "TallyCanaryFailing",
@@ -94,7 +94,7 @@ fn health_view(health: &Health) -> Markup {
     };
     let details = html! {
         p #leader { b { (health.leader) } }
-        ul.nodes aria-label="Nodes" { @for node in &health.nodes { (card(node)) } }
+        ul.nodes aria-label="Nodes" { @for node in &health.nodes { (node_panel(node)) } }
         div.columns {
             div {
                 (progress(health.progress))
@@ -102,7 +102,7 @@ fn health_view(health: &Health) -> Markup {
                 (chart::line(WAIT_TITLE, &health.charts, |it| it.longest_wait_ms))
             }
             div {
-                (rows(SERVICES_TITLE, &health.around))
+                (rows(SERVICES_TITLE, &health.services))
                 (rows(QUEUES_TITLE, &health.headquarters))
                 p { a #runbooks href="runbooks/README.md" { "All runbooks" } }
             }
@@ -120,7 +120,7 @@ fn problems(problems: &[Problem]) -> Markup {
             ul {
                 @for (index, problem) in problems.iter().enumerate() {
                     li {
-                        span #{ "says-" (index) } { (problem.says) }
+                        span #{ "says-" (index) } { (problem.message) }
                         a #{ "do-" (index) } aria-describedby={ "says-" (index) }
                             href=(runbooks::address(problem.runbook, problem.node.as_deref())) { "What to do" }
                     }
@@ -130,7 +130,7 @@ fn problems(problems: &[Problem]) -> Markup {
     }
 }
 
-fn card(node: &NodeCard) -> Markup {
+fn node_panel(node: &NodePanel) -> Markup {
     html! {
         li class=(class(node.badge.state)) {
             div.title { h2 { (node.name) } (badge(node.badge)) }
@@ -158,7 +158,7 @@ fn rows(title: &str, rows: &[Row]) -> Markup {
     html! {
         h2 { (title) }
         ul.rows {
-            @for row in rows { li { span.name { (row.name) } span.says { (row.says) } (badge(row.badge)) } }
+            @for row in rows { li { span.name { (row.name) } span.says { (row.message) } (badge(row.badge)) } }
         }
     }
 }

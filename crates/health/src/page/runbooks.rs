@@ -88,7 +88,7 @@ mod tests {
         let mut names: Vec<String> = runbooks
             .map(|it| it.file_stem().unwrap().display().to_string())
             .collect();
-        for source in files("src/judge").map(|it| fs::read_to_string(it).unwrap()) {
+        for source in files("src/diagnosis").map(|it| fs::read_to_string(it).unwrap()) {
             let named = source.split('"').filter(|it| it.starts_with("Tally"));
             names.extend(named.map(str::to_owned));
         }

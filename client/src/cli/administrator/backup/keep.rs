@@ -16,7 +16,7 @@ use tokio::sync::watch;
 
 use super::inventory_json;
 use super::save::save;
-use crate::cli::administrator::log_memory::LogMemory;
+use crate::cli::administrator::log_monitor::LogMonitor;
 use crate::cli::administrator::repeat::{RunStats, SharedStats, gauge, repeat};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, listener, trust, warn};
@@ -35,7 +35,7 @@ that it has seen. It continues after errors and ends with Ctrl-C. With --json ea
 
 Example:
   tally backup keep --to /srv/backups --fingerprint CODE --metrics 127.0.0.1:7320")]
-pub(crate) struct Keep {
+pub(crate) struct KeepBackups {
     /// The folder for the backups.
     #[arg(long, value_name = "DIR")]
     to: PathBuf,
@@ -54,7 +54,7 @@ pub(crate) struct Keep {
     reader: ReadKeyFlag,
 }
 
-impl Keep {
+impl KeepBackups {
     pub(super) async fn run(self, output: Output) -> Outcome {
         let what = format!("cannot write to `{}`", self.to.display());
         fs::create_dir_all(&self.to).or_fail(Exit::Usage, what)?;
@@ -63,7 +63,7 @@ impl Keep {
         let stats = SharedStats::default();
         let (sender, is_lost) = watch::channel(false);
         if let Some(pin) = trust::pin(&self.remote.trust)? {
-            let memory = LogMemory::new(self.to.clone(), self.remote.network.connect()?, pin);
+            let memory = LogMonitor::new(self.to.clone(), self.remote.network.connect()?, pin);
             tokio::spawn(
                 memory.watch(move |comparison| _ = sender.send_replace(comparison.differs())),
             );
@@ -72,7 +72,7 @@ impl Keep {
             let help =
                 "1 if the log lacks leaves of a checkpoint that the backup service has seen.";
             let lost = move || gauge("tally_backup_log_lost", help, u8::from(*is_lost.borrow()));
-            let routes = stats.metrics(move |it| encode_metrics(it) + &lost());
+            let routes = stats.metrics_route(move |it| encode_metrics(it) + &lost());
             listener::serve(address, routes).await?;
         }
         repeat(output, (self.every, None), &stats, save).await
@@ -81,7 +81,7 @@ impl Keep {
     /// Saves a backup, removes the oldest ones, and returns the number of leaves. `saved_names` has the names of the backups
     /// that this run has saved, in order.
     async fn save_once(&self, output: Output, saved_names: &mut Vec<String>) -> Outcome<u64> {
-        let name = free_name(&self.to, SystemClock::start().unix());
+        let name = unused_name(&self.to, SystemClock::start().unix());
         let file = self.to.join(&name);
         let (inventory, tree) = save(output, &file, &self.remote, &self.reader).await?;
         saved_names.push(name);
@@ -107,7 +107,7 @@ fn backup_name(now: UnixSeconds) -> String {
 }
 
 /// The name for a new backup. If the clock was set back, the name may exist; then the next free second is used.
-fn free_name(folder: &Path, now: UnixSeconds) -> String {
+fn unused_name(folder: &Path, now: UnixSeconds) -> String {
     let names =
         (0..3_600).map(|seconds| backup_name(UnixSeconds::new(now.get().saturating_add(seconds))));
     let mut unused = names.filter(|name| !folder.join(name).exists());
@@ -202,7 +202,7 @@ mod tests {
         let mut saved_names = Vec::new();
         for (time, leaves) in saved {
             let inventory = inventory(*leaves, "tally.example/night");
-            let name = free_name(folder.path(), UnixSeconds::new(*time));
+            let name = unused_name(folder.path(), UnixSeconds::new(*time));
             write(&folder.path().join(&name), &inventory);
             saved_names.push(name);
             remove_oldest(folder.path(), copies, |_| true, &saved_names).unwrap();

@@ -41,7 +41,7 @@ struct RestoredBackup {
     folder: String,
     backup: Value,
     #[serde(flatten)]
-    after: CopySummary,
+    summary: CopySummary,
 }
 
 impl RestoreBackup {
@@ -57,14 +57,14 @@ impl RestoreBackup {
         let restored = RestoredBackup {
             folder: self.out.display().to_string(),
             backup: inventory_json(&self.file, &inventory),
-            after: summary,
+            summary,
         };
         output.result("tally.backup-restored/v1", &restored, || {
             format!(
                 "{}\nunpacked into `{}`\n{}\nif a recovery is to continue this copy: `tally recover manifest --from {}`",
                 describe(&inventory),
                 restored.folder,
-                restored.after.text(),
+                restored.summary.text(),
                 shell::path(&restored.folder),
             )
         })
@@ -74,7 +74,7 @@ impl RestoreBackup {
         let inventory = read_backup(&self.file, Keep::Durably(&self.out))?;
         verify_unpacked(&self.file, &inventory, &self.out, &self.trust)?;
         let (opened, leaves) = open_copy(&self.trust, Some(&self.out))?;
-        let summary = self.evidence.list(&leaves, &opened.election, output)?;
+        let summary = self.evidence.summarize(&leaves, &opened.election, output)?;
         Ok((inventory, summary))
     }
 }

@@ -37,7 +37,7 @@ embargo it needs --read-key, and everybody who has it can read the figures.
 Examples:
   tally backup save --out night.tar --fingerprint CODE
   tally backup save --out survivor.tar --nodes 10.0.0.2:7100    # from the one node that is left")]
-pub(crate) struct Save {
+pub(crate) struct SaveBackup {
     /// The file to write; it must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -47,7 +47,7 @@ pub(crate) struct Save {
     reader: ReadKeyFlag,
 }
 
-impl Save {
+impl SaveBackup {
     pub(super) async fn run(self, output: Output) -> Outcome {
         let started_at = Instant::now();
         // Asked first, so that reports that arrive meanwhile do not count as lacking.

@@ -22,7 +22,7 @@ come, 3 if no node responds.
 
 Example:
   tally cluster cosigning")]
-pub(crate) struct Cosigning {
+pub(crate) struct ShowCosigning {
     #[command(flatten)]
     network: Network,
 }
@@ -53,7 +53,7 @@ struct SigningNode {
     advice: String,
 }
 
-impl Cosigning {
+impl ShowCosigning {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
         let view = View::fetch(&connections).await;

@@ -15,7 +15,7 @@ use note::{SignerKey, b64};
 use receipt::Election;
 use serde_json::json;
 
-use super::guard::{Guard, confirm_drain, voters_noun};
+use super::majority_guard::{MajorityGuard, undo_drain_if_unsafe, voters_noun};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::signing_session::ReasonFlag;
@@ -39,8 +39,8 @@ pub(crate) struct OrderOptions {
     )]
     keys: Vec<PathBuf>,
     /// The address of a node that is not in `TALLY_NODES`, such as a spare's. Repeat it for each.
-    #[arg(long = "at", value_name = "HOST:PORT")]
-    at: Vec<NodeAddress>,
+    #[arg(id = "at", long = "at", value_name = "HOST:PORT")]
+    extra_nodes: Vec<NodeAddress>,
     #[command(flatten)]
     remote: Remote,
     #[command(flatten)]
@@ -58,7 +58,7 @@ impl OrderOptions {
     pub(crate) fn open(&self, output: Output) -> Outcome<OrderSession> {
         let keys = self.passphrases.signers(output, &self.keys)?;
         let mut network = self.remote.network.clone();
-        for address in &self.at {
+        for address in &self.extra_nodes {
             if !network.nodes.contains(address) {
                 network.nodes.push(address.clone());
             }
@@ -169,7 +169,7 @@ impl NodeOrder {
     /// Sends the order, and prints what the node did.
     pub(super) async fn run(self, output: Output, order: Order) -> Outcome {
         let session = self.options.open(output)?;
-        self.send(output, &session, order, Guard { force: false })
+        self.send(output, &session, order, MajorityGuard { force: false })
             .await
     }
 
@@ -178,7 +178,7 @@ impl NodeOrder {
         output: Output,
         session: &OrderSession,
         order: Order,
-        guard: Guard,
+        guard: MajorityGuard,
     ) -> Outcome {
         let (controls, node) = (session.controls()?, self.node.as_str());
         let unconfirmed_seconds = match order {
@@ -189,7 +189,7 @@ impl NodeOrder {
             Order::ResumeCosigning => controls.resume_cosigning(node).await?.unconfirmed_seconds,
         };
         if matches!(order, Order::Drain) && !guard.force {
-            confirm_drain(output, &controls, node).await?;
+            undo_drain_if_unsafe(output, &controls, node).await?;
         }
         // A node without contact to the others obeys every administrator whom it knows, even one
         // who was removed since.
@@ -213,7 +213,7 @@ impl NodeOrder {
 #[derive(Debug, Args)]
 pub(crate) struct GuardedOrder {
     #[command(flatten)]
-    guard: Guard,
+    guard: MajorityGuard,
     #[command(flatten)]
     order: NodeOrder,
 }
@@ -253,7 +253,7 @@ pub(crate) struct ReplaceMember {
     #[command(flatten)]
     why: ReasonFlag,
     #[command(flatten)]
-    guard: Guard,
+    guard: MajorityGuard,
     #[command(flatten)]
     options: OrderOptions,
 }
@@ -345,14 +345,14 @@ other version takes effect when it is in the log.
 
 Example:
   tally cluster succeed ceremony/version-2")]
-pub(crate) struct ActivateSuccessor {
+pub(crate) struct RecordVersion {
     /// The version's folder.
     folder: PathBuf,
     #[command(flatten)]
     remote: Remote,
 }
 
-impl ActivateSuccessor {
+impl RecordVersion {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let what = format!("no signed version in `{}`", self.folder.display());
         let version = Successor::read(&self.folder)

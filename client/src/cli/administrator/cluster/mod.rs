@@ -2,9 +2,9 @@
 //!
 //! This module starts a cluster. The other commands are in their own modules.
 
+mod allowed_builds;
 mod cosigning;
-mod freeze;
-mod guard;
+mod majority_guard;
 mod members;
 mod restart;
 mod status;
@@ -18,7 +18,7 @@ use receipt::Fingerprint;
 use serde_json::json;
 
 use self::members::{NodeOrder, Order, OrderOptions};
-use super::admin_key::Administrator;
+use super::admin_key::AdminKeyFlag;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::trust::PinSource;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, Progress, trust};
@@ -40,7 +40,7 @@ Example:
   tally cluster remove n3 --key admin-1.key")]
     Remove(members::GuardedOrder),
     Replace(members::ReplaceMember),
-    Succeed(members::ActivateSuccessor),
+    Succeed(members::RecordVersion),
     /// Make a node the leader.
     #[command(after_help = "\
 Example:
@@ -59,7 +59,7 @@ Example:
 Example:
   tally cluster resume n2 --key admin-1.key")]
     Resume(NodeOrder),
-    Cosigning(cosigning::Cosigning),
+    Cosigning(cosigning::ShowCosigning),
     /// Resume signing on a node that stopped because its state differed.
     #[command(after_help = "\
 The node compares its state with the other nodes again, and signs again if a majority has the same
@@ -68,9 +68,9 @@ state. If it stopped for another reason, it refuses and says what to do.
 Example:
   tally cluster resume-cosigning n2 --key admin-1.key")]
     ResumeCosigning(NodeOrder),
-    Restart(restart::Restart),
-    Freeze(freeze::Freeze),
-    Upgrade(freeze::UpgradeCluster),
+    Restart(restart::RestartNodes),
+    Freeze(allowed_builds::FreezeBuild),
+    Upgrade(allowed_builds::UpgradeCluster),
     /// Allow any build again.
     #[command(after_help = "\
 Example:
@@ -92,7 +92,7 @@ Example:
       --key night/keys/admin/admin-1.key")]
 pub(crate) struct InitCluster {
     #[command(flatten)]
-    administrator: Administrator,
+    admin_key: AdminKeyFlag,
     #[command(flatten)]
     remote: Remote,
 }
@@ -115,7 +115,7 @@ impl ClusterCommand {
             ClusterCommand::Restart(restart) => restart.run(output).await,
             ClusterCommand::Freeze(freeze) => freeze.run(output).await,
             ClusterCommand::Upgrade(upgrade) => upgrade.run(output).await,
-            ClusterCommand::Unfreeze(options) => freeze::unfreeze(options, output).await,
+            ClusterCommand::Unfreeze(options) => allowed_builds::unfreeze(options, output).await,
         }
     }
 }
@@ -132,7 +132,7 @@ impl InitCluster {
             );
         }
         let connections = self.remote.network.connect()?;
-        let key = self.administrator.key(output)?;
+        let key = self.admin_key.open(output)?;
         let start = Start {
             connections: &connections,
             bundle: &opened.bundle,

@@ -9,7 +9,7 @@ use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use serde_json::json;
 
-use super::guard::Guard;
+use super::majority_guard::MajorityGuard;
 use super::members::OrderOptions;
 use crate::cli::shared::{Outcome, Output};
 
@@ -28,7 +28,7 @@ quoted for the shell if needed.
 Example:
   tally cluster restart --key admin-1.key \\
       --with 'ssh admin@{host} sudo systemctl restart tally-node@{id}'")]
-pub(crate) struct Restart {
+pub(crate) struct RestartNodes {
     /// A shell command that stops the node's process and starts it again.
     #[arg(long = "with", value_name = "COMMAND")]
     command: String,
@@ -36,15 +36,20 @@ pub(crate) struct Restart {
     #[arg(long, value_name = "ID", value_delimiter = ',')]
     only: Vec<String>,
     /// How many seconds a node may take until it is healthy again.
-    #[arg(long, value_name = "SECONDS", default_value_t = 120)]
-    patience: u64,
+    #[arg(
+        id = "patience",
+        long = "patience",
+        value_name = "SECONDS",
+        default_value_t = 120
+    )]
+    timeout_seconds: u64,
     #[command(flatten)]
-    guard: Guard,
+    guard: MajorityGuard,
     #[command(flatten)]
     options: OrderOptions,
 }
 
-impl Restart {
+impl RestartNodes {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let session = self.options.open(output)?;
         self.guard
@@ -60,9 +65,12 @@ impl Restart {
         let plan = restart::Restart {
             command: self.command,
             only: self.only,
-            patience: Duration::from_secs(self.patience),
+            patience: Duration::from_secs(self.timeout_seconds),
         };
-        if other_nodes == OtherNodes::Healthy && !problems.is_empty() && !plan.cures(&view) {
+        if other_nodes == OtherNodes::Healthy
+            && !problems.is_empty()
+            && !plan.targets_sole_restartable(&view)
+        {
             let problems = problems.join("; ");
             output.say(&format!("{problems}; waiting until every node is healthy"));
         }

@@ -30,7 +30,8 @@ pub(crate) struct ClusterStatus {
 
 #[derive(Serialize)]
 struct ClusterSummary {
-    well: bool,
+    #[serde(rename = "well")]
+    is_healthy: bool,
     problems: Vec<String>,
     leader: Option<String>,
     term: u64,
@@ -58,8 +59,10 @@ struct RuleLevel {
 #[derive(Serialize)]
 struct MemberRow {
     address: String,
-    line: String,
-    votes: bool,
+    #[serde(rename = "line")]
+    manifest_role: String,
+    #[serde(rename = "votes")]
+    is_voter: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     matched_index: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -76,7 +79,7 @@ impl ClusterStatus {
         let view = View::tested(&connections).await;
         let summary = ClusterSummary::new(&view);
         output.result("tally.cluster-status/v1", &summary, || summary.text())?;
-        Ok(health_exit(summary.well, &view))
+        Ok(health_exit(summary.is_healthy, &view))
     }
 }
 
@@ -92,8 +95,8 @@ impl MemberRow {
         status.problems.extend(warnings);
         MemberRow {
             address: address.to_owned(),
-            line: member.map_or_else(String::new, |member| member.line.clone()),
-            votes: member.is_some_and(|member| member.voter),
+            manifest_role: member.map_or_else(String::new, |member| member.line.clone()),
+            is_voter: member.is_some_and(|member| member.voter),
             matched_index: member.and_then(|member| member.matched_index),
             behind: membership.and_then(|(leader, member)| view::behind(leader, member)),
             answered_ms_ago: member.and_then(|member| member.answered_ms_ago),
@@ -104,7 +107,7 @@ impl MemberRow {
     fn row(&self) -> [String; 9] {
         let status = &self.status;
         let role = status.role.as_str();
-        let state = match (status.draining, status.ready, role, self.votes) {
+        let state = match (status.draining, status.ready, role, self.is_voter) {
             (true, ..) => "drained",
             (false, true, ..) => "ready",
             // The members list it as a voter, but it has no log: it has lost its data directory.
@@ -116,7 +119,7 @@ impl MemberRow {
             "silent" => "not responding",
             role => role,
         };
-        let line = Some(self.line.as_str()).filter(|line| !line.is_empty());
+        let line = Some(self.manifest_role.as_str()).filter(|line| !line.is_empty());
         let behind = self.behind.map(|behind| behind.to_string());
         [
             status.node.clone(),
@@ -133,7 +136,7 @@ impl MemberRow {
 }
 
 /// The status of a member without a known address or without an answer. Only the leader reports it.
-fn silent_status(member: &v1::node_status::Member) -> NodeStatus {
+fn unreachable_status(member: &v1::node_status::Member) -> NodeStatus {
     NodeStatus {
         node: member.name.clone(),
         ordinal: member.ordinal,
@@ -158,15 +161,16 @@ impl ClusterSummary {
         let ordinals: BTreeSet<u64> = members.iter().map(|member| member.status.ordinal).collect();
         let others = leader.iter().flat_map(|leader| &leader.members);
         let others = others.filter(|other| !ordinals.contains(&other.ordinal));
-        members.extend(
-            others.map(|other| MemberRow::new(&other.api_address, silent_status(other), leader)),
-        );
+        members
+            .extend(others.map(|other| {
+                MemberRow::new(&other.api_address, unreachable_status(other), leader)
+            }));
         let problems = problems(view, &members);
-        let voters = members.iter().filter(|member| member.votes);
+        let voters = members.iter().filter(|member| member.is_voter);
         let empty_status = NodeStatus::default();
         let status = leader.unwrap_or(&empty_status);
         ClusterSummary {
-            well: problems.is_empty(),
+            is_healthy: problems.is_empty(),
             // A node without a majority is not the leader, even if it still reports that role.
             leader: leader
                 .filter(|leader| health::has_leader(leader))
@@ -266,7 +270,7 @@ fn problems(view: &View, members: &[MemberRow]) -> Vec<String> {
         }
     }
     problems.extend(links::connection_faults(view));
-    let voters = members.iter().filter(|member| member.votes);
+    let voters = members.iter().filter(|member| member.is_voter);
     let Ok(leader) = view.leader() else {
         if leaderless.is_none() && view.responding().next().is_some() {
             let is_unknown = health::silent_leader(view).is_none();
@@ -288,8 +292,8 @@ fn problems(view: &View, members: &[MemberRow]) -> Vec<String> {
             _ => {}
         }
     }
-    let in_manifest = |member: &&MemberRow| member.line == "node";
-    if leader.status().joint || members.iter().any(|it| it.votes != in_manifest(&it)) {
+    let in_manifest = |member: &&MemberRow| member.manifest_role == "node";
+    if leader.status().joint || members.iter().any(|it| it.is_voter != in_manifest(&it)) {
         let nodes = members.iter().filter(in_manifest);
         let nodes: Vec<&str> = nodes.map(|member| member.status.node.as_str()).collect();
         problems.push(format!(
@@ -347,7 +351,7 @@ mod tests {
         let summary = ClusterSummary::new(&View {
             nodes: nodes.clone(),
         });
-        assert!(summary.well, "{:?}", summary.problems);
+        assert!(summary.is_healthy, "{:?}", summary.problems);
         assert_eq!(summary.members[1].behind, Some(1));
         assert_eq!(summary.members[3].status.role, "waiting");
         let emptied = NodeStatus {
@@ -368,14 +372,17 @@ mod tests {
         );
         nodes[2].1 = Err(Trouble::TimedOut);
         let summary = ClusterSummary::new(&View { nodes });
-        assert!(!summary.well);
-        let silent_status = summary
+        assert!(!summary.is_healthy);
+        let unreachable_status = summary
             .members
             .iter()
             .find(|fault| fault.status.node == "n3")
             .unwrap();
         assert_eq!(
-            (silent_status.status.role.as_str(), silent_status.votes),
+            (
+                unreachable_status.status.role.as_str(),
+                unreachable_status.is_voter
+            ),
             ("silent", true)
         );
     }

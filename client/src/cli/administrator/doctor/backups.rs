@@ -13,9 +13,9 @@ use headquarters::readiness::{Check, Topic, age_in_words};
 use merkle::Hash;
 use proto::v1::NodeStatus;
 
-use super::monitoring::{Server, watched_nodes};
+use super::monitoring::{MonitoringApi, watched_nodes};
 use crate::cli::administrator::backup::verify_file;
-use crate::cli::administrator::log_memory::NodeLog;
+use crate::cli::administrator::log_monitor::NodeLog;
 use crate::cli::shared::Exit;
 use crate::cli::shared::args::Trust;
 
@@ -90,7 +90,7 @@ pub(super) async fn check_folder(
 }
 
 /// Takes the word of the backup service, if this Prometheus watches the election.
-pub(super) async fn check_metrics(prometheus: &Server, node: &NodeStatus) -> Check {
+pub(super) async fn check_metrics(prometheus: &MonitoringApi, node: &NodeStatus) -> Check {
     let unknown = |message: String| Check::not_checked(Topic::Backup, message, FOLDER_ADVICE);
     let answers = futures::try_join!(
         watched_nodes(prometheus, node),

@@ -5,7 +5,7 @@ use admin::members::checkup::{self, Verdict};
 use client_core::connection::NodeAddress;
 use headquarters::readiness::{Check, Topic};
 
-use super::scripts::SCRIPTS_CHECK;
+use super::script_check::SCRIPTS_CHECK;
 
 const PHONES_CHECK: &str = "phones";
 

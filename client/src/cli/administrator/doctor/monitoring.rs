@@ -14,7 +14,7 @@ use crate::cli::shared::{Exit, OrFail, Outcome};
 const HTTP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A Prometheus or an Alertmanager.
-pub(super) struct Server {
+pub(super) struct MonitoringApi {
     program: &'static str,
     address: Url,
     client: Client,
@@ -29,14 +29,17 @@ pub(super) fn parse_url(text: &str) -> Result<Url, &'static str> {
 }
 
 /// How many nodes of this election Prometheus reads.
-pub(super) async fn watched_nodes(prometheus: &Server, node: &NodeStatus) -> Result<u64, String> {
+pub(super) async fn watched_nodes(
+    prometheus: &MonitoringApi,
+    node: &NodeStatus,
+) -> Result<u64, String> {
     let kind = if node.rehearsal { "rehearsal" } else { "live" };
     let labels = format!("job=\"tally\",election={:?},kind={kind:?}", node.election);
     let query = format!("count(tally_election_info{{{labels}}})");
     Ok(prometheus.query_number(&query).await?.unwrap_or(0))
 }
 
-impl Server {
+impl MonitoringApi {
     pub(super) fn prometheus(address: Url) -> Outcome<Self> {
         let client = Client::builder().timeout(HTTP_TIMEOUT).no_proxy().build();
         Ok(Self {

@@ -42,7 +42,7 @@ pub(super) struct ReadinessFlags {
 }
 
 impl ReadinessFlags {
-    pub(super) async fn list(
+    pub(super) async fn checklist(
         &self,
         output: Output,
         network: &Network,
@@ -77,8 +77,8 @@ impl ReadinessFlags {
         responding.nodes = nodes.map(|it| it.address.clone()).collect();
         let desks = responding.desks()?;
         match key {
-            Some(key) => share(output, &desks, node.status(), own_checks, &key).await,
-            None => Ok(fetch(&desks).await.with(own_checks)),
+            Some(key) => share_findings(output, &desks, node.status(), own_checks, &key).await,
+            None => Ok(fetch_checklist(&desks).await.with(own_checks)),
         }
     }
 }
@@ -93,7 +93,7 @@ fn unchecked_list() -> Readiness {
 }
 
 /// A node's own checks. If none sends them, they are listed as not checked.
-async fn fetch(desks: &Desks) -> Readiness {
+async fn fetch_checklist(desks: &Desks) -> Readiness {
     first_list(desks.readiness().await).unwrap_or_else(|error| {
         let (cause, remedy) = match &error {
             NotDone::Refused { code, .. } if code == "403" => (
@@ -113,7 +113,7 @@ async fn fetch(desks: &Desks) -> Readiness {
 }
 
 /// Sends the findings to the nodes, and returns the list that supervisors now see.
-async fn share(
+async fn share_findings(
     output: Output,
     desks: &Desks,
     node: &NodeStatus,

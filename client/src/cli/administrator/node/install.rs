@@ -8,10 +8,10 @@ use client_core::clock::{Clock as _, SystemClock};
 use receipt::NodeId;
 use serde_json::json;
 
-use super::material::Material;
-use super::node_id;
+use super::credentials::Credentials;
+use super::parse_node_id;
 use super::settings::{SLOWEST_ROUND_TRIP_MS, Settings, WitnessAddress};
-use crate::cli::administrator::package_settings::EtcFolder;
+use crate::cli::administrator::etc_folder::EtcFolder;
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::output::{self, Output};
@@ -32,12 +32,12 @@ The folder belongs to root and the group tally (mode 750, files 640). The node k
 Example:
   tally node install n1 --host n1.example --from n1 --bundle bundle
   systemctl enable --now tally-node@n1")]
-pub(crate) struct Install {
+pub(crate) struct InstallNode {
     /// The node's id in the manifest, such as n1.
-    #[arg(value_name = "ID", value_parser = node_id)]
+    #[arg(value_name = "ID", value_parser = parse_node_id)]
     id: NodeId,
     /// The name or address under which clients and the other nodes reach this machine.
-    #[arg(long, value_name = "HOST", value_parser = host)]
+    #[arg(long, value_name = "HOST", value_parser = parse_host)]
     host: String,
     /// A folder with keys or certificates. Repeat it for each.
     #[arg(long, value_name = "DIR", default_value = ".")]
@@ -58,7 +58,7 @@ pub(crate) struct Install {
     #[arg(long, value_name = "MILLISECONDS", default_value_t = 0, value_parser = clap::value_parser!(u64).range(..=SLOWEST_ROUND_TRIP_MS))]
     round_trip: u64,
     /// A network from which people may work at headquarters. Repeat it for each [default: all].
-    #[arg(long = "desk-network", value_name = "NETWORK", value_parser = network)]
+    #[arg(long = "desk-network", value_name = "NETWORK", value_parser = parse_network)]
     desk_networks: Vec<String>,
     /// The address of a proxy in front of the nodes that uses the PROXY protocol. Repeat it for each.
     #[arg(long = "proxy", value_name = "ADDRESS")]
@@ -77,18 +77,18 @@ pub(crate) struct Install {
     passphrases: Passphrases,
 }
 
-impl Install {
+impl InstallNode {
     pub(super) fn run(self, output: Output) -> Outcome {
         let etc = EtcFolder::open(&self.root)?;
-        etc.expect_free(self.id.as_str())?;
+        etc.require_absent(self.id.as_str())?;
         let opened = trust::open_folder(&self.trust)?;
         let election = &opened.election;
         let manifest = election.latest().manifest();
         let now = SystemClock::start().unix();
-        let mut material = Material::find(&self.from, &self.id)?;
-        let entered = material.decrypt(output, &self.passphrases)?;
-        material.check(&self.id, election, &self.host, now)?;
-        let passphrase = material.passphrase(output, &self.passphrases, entered)?;
+        let mut credentials = Credentials::find(&self.from, &self.id)?;
+        let entered = credentials.decrypt(output, &self.passphrases)?;
+        credentials.check(&self.id, election, &self.host, now)?;
+        let passphrase = credentials.passphrase(output, &self.passphrases, entered)?;
         for WitnessAddress { id, .. } in &self.witnesses {
             if !manifest.witnesses.iter().any(|line| line.id == *id) {
                 let what = format!("the manifest has no witness `{id}`");
@@ -113,7 +113,7 @@ impl Install {
             witnesses: &self.witnesses,
             calendar: self.calendar.day_and_zone(manifest.opens),
         };
-        let mut files = material.into_files();
+        let mut files = credentials.into_files();
         files.push(("node.toml", settings.text().into_bytes()));
         files.extend(passphrase.map(|text| ("passphrase", text.into_bytes())));
         let folder = etc.add_folder(self.id.as_str(), &files)?;
@@ -134,14 +134,14 @@ impl Install {
 }
 
 /// Parses a name or an address without a port.
-pub(crate) fn host(text: &str) -> Result<String, String> {
+pub(crate) fn parse_host(text: &str) -> Result<String, String> {
     rustls_pki_types::ServerName::try_from(text)
         .map(|_| text.to_owned())
         .map_err(|_| "write a name such as n1.example, or an address, without a port".to_owned())
 }
 
 /// Parses an address, or a network such as `192.0.2.0/24`.
-pub(crate) fn network(text: &str) -> Result<String, String> {
+pub(crate) fn parse_network(text: &str) -> Result<String, String> {
     let (address, prefix) = text.split_once('/').unwrap_or((text, "0"));
     match (address.parse(), prefix.parse::<u8>()) {
         (Ok(IpAddr::V4(_)), Ok(..=32)) | (Ok(IpAddr::V6(_)), Ok(..=128)) => Ok(text.to_owned()),

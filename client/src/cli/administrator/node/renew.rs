@@ -7,8 +7,8 @@ use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use receipt::NodeId;
 
-use super::node_id;
-use crate::cli::administrator::package_settings::EtcFolder;
+use super::parse_node_id;
+use crate::cli::administrator::etc_folder::EtcFolder;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets};
 
 /// The names of certificate and key as programs write them, and the table of node.toml with their paths.
@@ -28,9 +28,9 @@ nothing is changed. The node reads new files within six seconds, and open connec
 Examples:
   tally node renew n1 --from /etc/letsencrypt/live/report.example
   certbot certonly -d report.example -d n1.example --deploy-hook /usr/share/tally/certbot-hook")]
-pub(crate) struct Renew {
+pub(crate) struct RenewCertificates {
     /// The node's id.
-    #[arg(value_name = "ID", value_parser = node_id)]
+    #[arg(value_name = "ID", value_parser = parse_node_id)]
     id: NodeId,
     /// The folder with the new certificates.
     #[arg(long, value_name = "DIR")]
@@ -64,7 +64,7 @@ impl NodeSettings {
     }
 }
 
-impl Renew {
+impl RenewCertificates {
     pub(super) fn run(self, output: Output) -> Outcome {
         let etc = EtcFolder::open(&self.root)?;
         let node = NodeSettings::read(&etc, &self.id)?;

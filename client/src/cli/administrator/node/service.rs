@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 use serde_json::json;
 
-use crate::cli::administrator::package_settings::EtcFolder;
+use crate::cli::administrator::etc_folder::EtcFolder;
 use crate::cli::administrator::watch_flags::WatchFlags;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, files, secrets, trust};
@@ -20,7 +20,7 @@ Examples:
   tally node service canary --key canary.key --pages report.example --second-pages report2.example
   tally node service backup
   systemctl enable --now tally-canary tally-backup")]
-pub(crate) struct Service {
+pub(crate) struct InstallService {
     /// The service to set up.
     #[arg(value_enum, value_name = "SERVICE")]
     kind: Kind,
@@ -47,7 +47,7 @@ enum Kind {
     Backup,
 }
 
-impl Service {
+impl InstallService {
     pub(super) fn run(self, output: Output) -> Outcome {
         let name = match self.kind {
             Kind::Canary => "canary",
@@ -55,7 +55,7 @@ impl Service {
         };
         let etc = EtcFolder::open(&self.root)?;
         let env_file = format!("{name}.env");
-        etc.expect_free(&env_file)?;
+        etc.require_absent(&env_file)?;
         let ca = self.remote.network.ca_file()?;
         let fingerprint = trust::pin(&self.remote.trust)?.ok_or_else(|| {
             Failure::new(Exit::Usage, "no fingerprint was given")

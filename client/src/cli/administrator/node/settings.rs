@@ -75,13 +75,13 @@ impl Settings<'_> {
             election = self.election,
             port = self.port,
             public_port = self.public_port,
-            listen = bracketed(&self.listen.to_string()),
+            listen = bracket_ipv6(&self.listen.to_string()),
             pages = toml::Value::from(self.pages.to_vec()),
             desks = self.desks_section(),
             raft = ceremony::raft_timeouts(self.round_trip_ms),
             peers = self.port.saturating_add(1),
             operations = self.port.saturating_add(2),
-            host = bracketed(self.host),
+            host = bracket_ipv6(self.host),
             passphrase = passphrase,
             fingerprint = b64::encode_hash(self.genesis),
             proxies = proxies.join(", "),
@@ -109,7 +109,7 @@ impl Settings<'_> {
 }
 
 /// A host as it is written before a colon.
-pub(crate) fn bracketed(host: &str) -> String {
+pub(crate) fn bracket_ipv6(host: &str) -> String {
     let parsed = host.parse::<Ipv6Addr>();
     parsed.map_or_else(|_| host.to_owned(), |address| format!("[{address}]"))
 }

@@ -64,7 +64,8 @@ pub(crate) struct CopySummary {
     /// Notes in outboxes that never got a receipt and are not in the copy.
     waiting: Vec<MissingNote>,
     /// The largest trees that others have seen.
-    seen: Vec<ObservedTree>,
+    #[serde(rename = "seen")]
+    observed: Vec<ObservedTree>,
     /// How many lost leaves are still unknown, because there is neither a receipt nor a copy of them.
     unaccounted: u64,
     /// Another copy that begins with this one and is longer.
@@ -99,14 +100,14 @@ struct ObservedTree {
 impl ListMissing {
     pub(super) fn run(self, output: Output) -> Outcome {
         let (opened, leaves) = super::open_copy(&self.trust, self.from.as_deref())?;
-        let summary = self.evidence.list(&leaves, &opened.election, output)?;
+        let summary = self.evidence.summarize(&leaves, &opened.election, output)?;
         output.result("tally.recover-listed/v1", &summary, || summary.text())
     }
 }
 
 impl EvidenceFlags {
     /// Compares everything that was handed in with a copy's leaves.
-    pub(crate) fn list(
+    pub(crate) fn summarize(
         &self,
         leaves: &[Vec<u8>],
         election: &Election,
@@ -116,7 +117,7 @@ impl EvidenceFlags {
         let receipts = read_receipts(&self.receipts, election, output)?;
         check_receipts(leaves, &receipts)?;
         let mut missing = BTreeMap::new();
-        let mut seen = Vec::new();
+        let mut observed = Vec::new();
         for receipt in receipts.iter().filter(|it| it.index().get() >= size) {
             let (index, entry) = (receipt.index().get(), receipt.entry());
             let leaf = MissingNote::leaf(index, entry, "receipt");
@@ -125,7 +126,7 @@ impl EvidenceFlags {
         let tree_size = |receipt: &Receipt| receipt.checkpoint().checkpoint().size.get();
         if let Some(leaves) = receipts.iter().map(tree_size).max() {
             let by = "receipts".to_owned();
-            seen.push(ObservedTree { by, leaves });
+            observed.push(ObservedTree { by, leaves });
         }
         let mut longest_copy: Option<(u64, String)> = None;
         for folder in &self.logs {
@@ -140,12 +141,12 @@ impl EvidenceFlags {
             if end > longest_copy.as_ref().map_or(size, |(end, _)| *end) {
                 longest_copy = Some((end, by.clone()));
             }
-            seen.push(ObservedTree { by, leaves: end });
+            observed.push(ObservedTree { by, leaves: end });
         }
         for path in &self.witnesses {
-            seen.extend(witnessed_tree(path, election, output)?);
+            observed.extend(witnessed_tree(path, election, output)?);
         }
-        let max_size = seen.iter().map(|seen| seen.leaves).max();
+        let max_size = observed.iter().map(|observed| observed.leaves).max();
         let lost = max_size.unwrap_or(size).saturating_sub(size);
         let identified = u64::try_from(missing.len()).unwrap_or(u64::MAX);
         Ok(CopySummary {
@@ -155,7 +156,7 @@ impl EvidenceFlags {
             unaccounted: lost.saturating_sub(identified),
             waiting: unsent_notes(&self.receipts, leaves)?,
             missing: missing.into_values().collect(),
-            seen,
+            observed,
             longer: longest_copy.map(|(_, folder)| folder),
         })
     }
@@ -167,7 +168,7 @@ impl CopySummary {
             format!("the copy has {} leaves, root {}", self.leaves, self.root),
             format!("{} receipts were handed in", self.receipts),
         ];
-        for tree in &self.seen {
+        for tree in &self.observed {
             lines.push(format!("{} leaves were seen by {}", tree.leaves, tree.by));
         }
         let notes = self.missing.iter().chain(&self.waiting);

@@ -17,7 +17,7 @@ use receipt::leaf::Role;
 use receipt::{Election, Leaf, NodeLine, ShortCode};
 use serde_json::json;
 
-use crate::cli::authority::{addresses, origin, plan};
+use crate::cli::authority::{parse_addresses, parse_origin, plan};
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::trust::VerifiedElection;
@@ -39,12 +39,12 @@ Examples:
       --line r11.line --line r12.line --line r13.line
   tally recover manifest --from copy --origin tally.example/caucus/r2 --out recovery \\
       --development night --node 127.0.0.1:7200,127.0.0.1:7201,127.0.0.1:7202 …")]
-pub(crate) struct Manifest {
+pub(crate) struct WriteManifest {
     /// The longest valid copy of the log. Without it, only the first manifest is recovered.
     #[arg(long, value_name = "DIR")]
     from: Option<PathBuf>,
     /// The new log's name.
-    #[arg(long, value_parser = origin)]
+    #[arg(long, value_parser = parse_origin)]
     origin: Origin,
     /// The folder to write to; it must be new.
     #[arg(long, value_name = "DIR")]
@@ -60,7 +60,7 @@ pub(crate) struct Manifest {
     #[arg(long, value_name = "DIR", conflicts_with = "lines", requires = "node")]
     development: Option<PathBuf>,
     /// A new node's addresses for clients, peers and operations. Repeat it for each node.
-    #[arg(long = "node", value_name = "IP:PORT,IP:PORT,IP:PORT", value_parser = addresses)]
+    #[arg(long = "node", value_name = "IP:PORT,IP:PORT,IP:PORT", value_parser = parse_addresses)]
     node: Vec<[SocketAddr; 3]>,
     #[command(flatten)]
     passphrases: Passphrases,
@@ -68,7 +68,7 @@ pub(crate) struct Manifest {
     trust: Trust,
 }
 
-impl Manifest {
+impl WriteManifest {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let (opened, leaves) = super::open_copy(&self.trust, self.from.as_deref())?;
         let election = &opened.election;
@@ -236,13 +236,15 @@ fn read_line(file: &Path) -> Outcome<NodeLine> {
     let line = line.strip_prefix("node ").unwrap_or(line);
     // Unlike a plan, this file must have the ordinal in plain digits.
     let ordinal = line.split(' ').next().and_then(caucus::parse_number);
-    ordinal.and_then(|_| plan::node(line)).ok_or_else(|| {
-        Failure::new(
+    ordinal
+        .and_then(|_| plan::parse_node_line(line))
+        .ok_or_else(|| {
+            Failure::new(
             Exit::Usage,
             format!("`{}` is not a node's line", file.display()),
         )
         .advise(
             "it is `<ordinal> <id> <log vkey> <cosigner vkey>`, as `tally node keygen` printed it",
         )
-    })
+        })
 }

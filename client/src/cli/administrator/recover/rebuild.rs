@@ -27,7 +27,7 @@ recover refill`. If there is no receipt for the first report, no copy can be mad
 
 Example:
   tally recover rebuild --receipts outboxes campaign-a --bundle bundle --out copy")]
-pub(crate) struct Rebuild {
+pub(crate) struct RebuildLog {
     /// Receipts, or folders to search for receipts (`*.receipt`, `*.tlog-proof`).
     #[arg(long, value_name = "PATH", num_args = 1.., required = true)]
     receipts: Vec<PathBuf>,
@@ -41,7 +41,7 @@ pub(crate) struct Rebuild {
 /// The largest number of gaps that are listed.
 const MAX_GAPS: usize = 1_000;
 
-impl Rebuild {
+impl RebuildLog {
     pub(super) fn run(self, output: Output) -> Outcome {
         files::EmptyFolder::require(&self.out)?;
         let opened = trust::open_folder(&self.trust)?;

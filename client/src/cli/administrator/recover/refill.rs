@@ -16,8 +16,8 @@ use note::SignedNote;
 use receipt::{Election, Leaf};
 use serde::Serialize;
 
-use super::lost::{LostNote, Sources, is_canary};
-use super::unguarded;
+use super::blocking_acts;
+use super::lost_notes::{LostNote, NoteSources, is_canary};
 use crate::cli::shared::args::{Patience, Remote};
 use crate::cli::shared::{
     Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, effect, files, trust,
@@ -40,9 +40,9 @@ It ends with 4 if it has left out an act, or if a result may differ from the one
 
 Example:
   tally recover refill --receipts outbox campaign-a --bundle bundle --out again")]
-pub(crate) struct Refill {
+pub(crate) struct ResendLost {
     #[command(flatten)]
-    sources: Sources,
+    sources: NoteSources,
     /// The folder for the new receipts.
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
@@ -54,8 +54,8 @@ pub(crate) struct Refill {
     reader: ReadKeyFlag,
 }
 
-impl Refill {
-    pub(super) async fn refill(self, output: Output) -> Outcome {
+impl ResendLost {
+    pub(super) async fn run(self, output: Output) -> Outcome {
         files::make_folder(&self.out)?;
         let (opened, connections, _) =
             trust::open_for_sending(output, &self.remote, &self.out).await?;
@@ -95,7 +95,7 @@ pub(super) async fn send(
     notes: &[LostNote],
     log: Option<&[Vec<u8>]>,
     folder: &Path,
-) -> Outcome<Refilled> {
+) -> Outcome<RefillSummary> {
     let (connections, election) = (client.connections(), client.election());
     let newer = log.map(|log| newer_notes(log, notes, election));
     let mut triage = Triage {
@@ -105,7 +105,7 @@ pub(super) async fn send(
         late_units: None,
     };
     let was_certified = triage.certification().await == "certified";
-    let mut refilled = Refilled::default();
+    let mut refilled = RefillSummary::default();
     for lost in notes {
         let list = match triage.decide(lost).await {
             Decision::Done => continue,
@@ -213,7 +213,7 @@ impl Triage<'_> {
 
 /// What a refill has done, and what people must look at.
 #[derive(Default, Serialize)]
-pub(super) struct Refilled {
+pub(super) struct RefillSummary {
     sent: usize,
     /// How many of them the log lacked until now.
     recorded: usize,
@@ -227,12 +227,13 @@ pub(super) struct Refilled {
     /// The reports that do not count, because another history has another report of their unit.
     rivals: Vec<String>,
     /// The new notes that a lost act would have stopped.
-    unguarded: Vec<String>,
+    #[serde(rename = "unguarded")]
+    not_blocked: Vec<String>,
     /// Whether the results were certified before, and have changed.
     changes_certified: bool,
 }
 
-impl Refilled {
+impl RefillSummary {
     /// `newer` is `None` if the log cannot be read.
     fn add(
         &mut self,
@@ -261,15 +262,15 @@ impl Refilled {
         if matches!(effect, Effect::Rival | Effect::Stray) && is_contested {
             self.rivals.push(name.clone());
         }
-        if newer.is_none() && unguarded::is_guard(&lost.leaf) {
+        if newer.is_none() && blocking_acts::can_block(&lost.leaf) {
             let line = format!(
                 "not checked for {name}: no node sends the log; under an embargo give --read-key"
             );
-            self.unguarded.push(line);
+            self.not_blocked.push(line);
         }
         for new in newer.into_iter().flatten() {
-            if unguarded::would_stop(&lost.leaf, new, election) {
-                self.unguarded
+            if blocking_acts::would_block(&lost.leaf, new, election) {
+                self.not_blocked
                     .push(format!("{}; stopped by {name}", name_of(new)));
             }
         }
@@ -279,7 +280,7 @@ impl Refilled {
         [
             (
                 "these came while an act was lost that would have stopped them; reviewers must check them against the paper:",
-                &self.unguarded,
+                &self.not_blocked,
             ),
             (
                 "these corrections count now, but waited for reviewers if a confirmation before them is lost; compare them with the paper:",

@@ -1,6 +1,8 @@
 //! The instructions for chairs. The messages quoted here must match the chairs' page; a test compares them.
 
-use super::{GuideFacts, Section, Sheet, answers, facts, steps, with_contests, with_embargo};
+use super::{
+    GuideFacts, Section, Sheet, answers_section, facts, steps_section, with_contests, with_embargo,
+};
 
 pub(super) fn pages(guide: &GuideFacts) -> [Sheet; 2] {
     const EMBARGO_ADVICE: [&str; 2] = [
@@ -24,7 +26,7 @@ fn english(guide: &GuideFacts) -> Sheet {
             ("Headquarters", &guide.telephone),
         ]),
         sections: vec![
-            steps(
+            steps_section(
                 "Before the evening",
                 [
                     "Pack the paper “Reporting sheet”. You and the secretary sign it after the count.",
@@ -32,7 +34,7 @@ fn english(guide: &GuideFacts) -> Sheet {
                     "Scan them again on the day, with a network. iPhones forget the page after a week.",
                 ],
             ),
-            steps(
+            steps_section(
                 "When the paper sheet is finished",
                 [
                     "Scan the first code on your card, or open the page and type the card's groups. Check the precinct's name.",
@@ -46,7 +48,7 @@ fn english(guide: &GuideFacts) -> Sheet {
                 ],
             ),
             answers_in_english(),
-            steps(
+            steps_section(
                 "Without a network",
                 [
                     "Fill in the page all the same. Your phone keeps the numbers.",
@@ -56,7 +58,7 @@ fn english(guide: &GuideFacts) -> Sheet {
                 ],
             ),
             secretary_in_english(),
-            steps(
+            steps_section(
                 "Your card",
                 [
                     "Never say the groups on your card to anybody. Headquarters does not ask for them.",
@@ -78,7 +80,7 @@ fn spanish(guide: &GuideFacts) -> Sheet {
             ("Sede", &guide.telephone),
         ]),
         sections: vec![
-            steps(
+            steps_section(
                 "Antes de la noche",
                 [
                     "Lleve la «Hoja de resultados» de papel. Usted y el secretario la firman después del conteo.",
@@ -86,7 +88,7 @@ fn spanish(guide: &GuideFacts) -> Sheet {
                     "Escanéelos otra vez ese día, con conexión. Un iPhone olvida la página tras una semana.",
                 ],
             ),
-            steps(
+            steps_section(
                 "Cuando la hoja de papel esté lista",
                 [
                     "Escanee el primer código de su tarjeta, o abra la página y escriba los grupos. Compruebe el precinto.",
@@ -100,7 +102,7 @@ fn spanish(guide: &GuideFacts) -> Sheet {
                 ],
             ),
             answers_in_spanish(),
-            steps(
+            steps_section(
                 "Sin red",
                 [
                     "Llene la página de todos modos. Su teléfono guarda los números.",
@@ -110,7 +112,7 @@ fn spanish(guide: &GuideFacts) -> Sheet {
                 ],
             ),
             secretary_in_spanish(),
-            steps(
+            steps_section(
                 "Su tarjeta",
                 [
                     "Nunca le diga a nadie los grupos de su tarjeta. La sede no se los pide.",
@@ -125,7 +127,7 @@ fn spanish(guide: &GuideFacts) -> Sheet {
 
 /// The secretary's second entry.
 fn secretary_in_english() -> Section {
-    steps(
+    steps_section(
         "The secretary",
         [
             "She scans her own card and copies the paper sheet, without looking at your numbers. If you share a phone, \
@@ -137,7 +139,7 @@ fn secretary_in_english() -> Section {
 
 /// The same in Spanish.
 fn secretary_in_spanish() -> Section {
-    steps(
+    steps_section(
         "El secretario",
         [
             "Escanea su propia tarjeta y copia la hoja de papel, sin mirar los números de usted. Si comparten el \
@@ -149,7 +151,7 @@ fn secretary_in_spanish() -> Section {
 
 /// The page's messages after sending.
 fn answers_in_english() -> Section {
-    answers(
+    answers_section(
         "What the page answers",
         [
             (
@@ -179,7 +181,7 @@ fn answers_in_english() -> Section {
 
 /// The same in Spanish.
 fn answers_in_spanish() -> Section {
-    answers(
+    answers_section(
         "Lo que responde la página",
         [
             (
@@ -235,11 +237,11 @@ mod tests {
             for (answer, _) in said {
                 assert!(page.contains(&format!("[\"{answer}\"")), "{answer}");
             }
-            let steps = sheet.sections[1]
+            let steps_section = sheet.sections[1]
                 .items
                 .iter()
                 .chain(&sheet.sections[4].items);
-            let quoted = steps.filter_map(|(_, text)| {
+            let quoted = steps_section.filter_map(|(_, text)| {
                 let (_, quoted) = text.split_once(['“', '«'])?;
                 quoted.split(['”', '»']).next()
             });

@@ -1,6 +1,6 @@
 //! The instructions for volunteers at headquarters.
 
-use super::{GuideFacts, Sheet, facts, steps, with_contests, with_embargo};
+use super::{GuideFacts, Sheet, facts, steps_section, with_contests, with_embargo};
 
 pub(super) fn pages(guide: &GuideFacts) -> [Sheet; 2] {
     const EMBARGO_ADVICE: [&str; 2] = [
@@ -27,14 +27,14 @@ fn english(guide: &GuideFacts) -> Sheet {
             ("Chairs call", &guide.telephone),
         ]),
         sections: vec![
-            steps(
+            steps_section(
                 "Sign in",
                 [
                     "Open the page, scan or type the code on your card, and choose a PIN.",
                     "Give your card and your PIN to nobody. If the card is lost, tell a supervisor at once.",
                 ],
             ),
-            steps(
+            steps_section(
                 "A call",
                 [
                     "Ask for a telephone code first, and type it as you hear it. It has groups of three.",
@@ -47,21 +47,21 @@ fn english(guide: &GuideFacts) -> Sheet {
                     "When the page shows a code for the report, read it to the caller. She writes it on the paper sheet.",
                 ],
             ),
-            steps(
+            steps_section(
                 "A photograph or a paper sheet",
                 [
                     "Type what the sheet says, even if it looks wrong. The page finds mistakes.",
                     "If you cannot read a figure, say so on the page. Never guess.",
                 ],
             ),
-            steps(
+            steps_section(
                 "A review",
                 [
                     "Compare the records with the signed paper. If you cannot tell which is right, ask the chair.",
                     "Give a reason: the chair and the public read it. A change of figures needs a second reviewer.",
                 ],
             ),
-            steps(
+            steps_section(
                 "If something is wrong",
                 [
                     "If the page does not answer, keep it open. It tries again, and nothing that you typed is lost.",
@@ -86,14 +86,14 @@ fn spanish(guide: &GuideFacts) -> Sheet {
             ("Los presidentes llaman al", &guide.telephone),
         ]),
         sections: vec![
-            steps(
+            steps_section(
                 "Entrar",
                 [
                     "Abra la página, escanee o escriba el código de su tarjeta y elija un PIN.",
                     "No le dé a nadie su tarjeta ni su PIN. Si pierde la tarjeta, avise de inmediato a un supervisor.",
                 ],
             ),
-            steps(
+            steps_section(
                 "Una llamada",
                 [
                     "Pida primero un código para el teléfono y escríbalo como lo oye. Tiene grupos de tres.",
@@ -108,21 +108,21 @@ fn spanish(guide: &GuideFacts) -> Sheet {
                      papel.",
                 ],
             ),
-            steps(
+            steps_section(
                 "Una foto o una hoja de papel",
                 [
                     "Escriba lo que dice la hoja, aunque parezca un error. La página encuentra los errores.",
                     "Si no puede leer una cifra, márquelo en la página. Nunca adivine.",
                 ],
             ),
-            steps(
+            steps_section(
                 "Una revisión",
                 [
                     "Compare los registros con la hoja firmada. Si no sabe cuál es correcto, pregunte al presidente.",
                     "Dé un motivo: lo leen el presidente y el público. Cambiar cifras requiere un segundo revisor.",
                 ],
             ),
-            steps(
+            steps_section(
                 "Si algo va mal",
                 [
                     "Si la página no responde, no la cierre. Lo intenta otra vez, y no se pierde nada de lo que escribió.",

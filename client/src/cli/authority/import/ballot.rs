@@ -10,7 +10,7 @@ use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Defaults {
     /// Nothing beyond the options, so that a script keeps getting the same files.
-    Released,
+    Legacy,
     /// What a real night needs.
     Recommended,
 }
@@ -113,7 +113,7 @@ impl BallotOptions {
         dialogue: Option<Output>,
     ) -> Outcome<Ballot> {
         let title = match (&self.title, defaults, dialogue) {
-            (Some(_), ..) | (None, Defaults::Released, _) => self.title.clone(),
+            (Some(_), ..) | (None, Defaults::Legacy, _) => self.title.clone(),
             (None, Defaults::Recommended, Some(output)) => {
                 Some(questions::ask_title(output, default_title(night))?)
             }

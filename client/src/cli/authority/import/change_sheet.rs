@@ -5,10 +5,10 @@ use lists::candidates::{CandidateList, rules_of_contests, rules_of_count};
 use lists::contest_file::ContestFile;
 use lists::import::{Ballot, Contest, DelegateSettings, Night, Sheets, Winning};
 
-use super::{ListOptions, PrecinctOptions, delegates, questions, safeguards, winning};
+use super::{ImportOptions, PrecinctOptions, delegates, questions, safeguards, winning_rule};
 use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
 
-impl ListOptions {
+impl ImportOptions {
     /// Whether an option was given that changes the roster or the kind of night.
     pub(crate) fn changes_precincts(&self) -> bool {
         self.night.is_some()
@@ -44,7 +44,7 @@ impl ListOptions {
         }
         let rules = self.partial.apply_to(rules, old_rules)?;
         let rules = delegates::apply(rules, roster, &settings, Some(old_rules))?;
-        let mut rules = safeguards::set(rules, old_rules.has_safeguards());
+        let mut rules = safeguards::set_enabled(rules, old_rules.has_safeguards());
         if let Some(telephone) = self.telephone.as_ref().or_else(|| old_rules.telephone()) {
             rules = rules.with_telephone(telephone.clone());
         }
@@ -119,7 +119,7 @@ impl ListOptions {
             contests = new_contests;
             retain_contests(&mut sheets, &contests);
         }
-        self.complete_questions(&mut contests, output)?;
+        self.ask_thresholds(&mut contests, output)?;
         let rules = rules_of_contests(night, &contests, &sheets, ballot, warn)?;
         Ok((rules, self.delegates_of(&contests)?))
     }
@@ -135,15 +135,13 @@ impl ListOptions {
     }
 
     /// Asks for the thresholds that the table lacks.
-    pub(super) fn complete_questions(
-        &self,
-        contests: &mut [Contest],
-        output: Output,
-    ) -> Outcome<()> {
+    pub(super) fn ask_thresholds(&self, contests: &mut [Contest], output: Output) -> Outcome<()> {
         let remedy = "add a column `needs` with `majority` or `two thirds`, or with `none` if it is only a poll";
         let mut questions = contests.iter_mut().filter(|it| it.is_question());
         let dialogue = (!self.yes).then_some(output);
-        questions.try_for_each(|it| winning::complete(&mut it.winning, &it.name, dialogue, remedy))
+        questions.try_for_each(|it| {
+            winning_rule::ask_threshold(&mut it.winning, &it.name, dialogue, remedy)
+        })
     }
 }
 

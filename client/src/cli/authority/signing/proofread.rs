@@ -12,7 +12,7 @@ use crate::cli::shared::time::in_words;
 const HEADING: &str = "Proofread what chairs and the public will read:";
 
 /// The screen before a signature: first the lines in plain words, then all others.
-pub(super) fn screen(summary: &[String], details: &[String]) -> String {
+pub(super) fn screen_text(summary: &[String], details: &[String]) -> String {
     let details = section("Technical details, for the administrator:", details);
     let sections = [summary.join("\n"), details.join("\n")];
     sections.join("\n\n").trim_start().to_owned()

@@ -13,7 +13,7 @@ use super::version_files::VersionFiles;
 use super::{check_signed, proofread, recovery, signed_note, signer_names};
 use crate::cli::auditor::log::time_zone;
 use crate::cli::authority::manifest::{ManifestFile, parse_manifest, read_manifest};
-use crate::cli::authority::{fixed_files, manifest_facts, roles};
+use crate::cli::authority::{immutable_files, listed_roles, manifest_facts};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, SessionKey, files};
 
 /// Show a manifest and add one signature of the authority.
@@ -77,7 +77,7 @@ impl SignManifest {
         let previous = versions.previous_version(&manifest)?;
         let governing = previous.as_ref().unwrap_or(&manifest);
         versions.check_files(&manifest)?;
-        fixed_files::check(governing, manifest.rules, manifest.roster.hash)?;
+        immutable_files::check_unchanged(governing, manifest.rules, manifest.roster.hash)?;
         check_signed(governing, &input)?;
         check_key(governing, key.verifier(), &input)?;
         let mut details = manifest_lines(&manifest, previous.as_ref(), &input.text);
@@ -96,7 +96,7 @@ impl SignManifest {
             }
             (None, None) => Vec::new(),
         };
-        output.say(&proofread::screen(&summary, &details));
+        output.say(&proofread::screen_text(&summary, &details));
         if let Some((rules, roster)) = &files {
             details.extend(proofread::json_lines(rules, roster));
         }
@@ -164,7 +164,7 @@ fn manifest_lines(manifest: &Manifest, previous: Option<&Manifest>, text: &str) 
     let mut facts = manifest_facts(manifest, previous)
         .with("election", manifest.header.election.as_str())
         .with("kind", manifest.kind.to_string());
-    for role in roles(manifest) {
+    for role in listed_roles(manifest) {
         let keys = manifest.keys_of(*role).map(|key| key.name().as_str());
         facts = facts.with(role.as_str(), keys.collect::<Vec<_>>());
     }

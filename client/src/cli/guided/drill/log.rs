@@ -68,10 +68,10 @@ pub(super) async fn read<R>(
     source.read(output, verify).await
 }
 
-pub(super) const UNREADABLE: &str = "cannot read the log";
+pub(super) const LOG_UNREADABLE: &str = "cannot read the log";
 
 /// Something that every log with a manifest has.
-pub(super) fn required<T>(read: Result<Option<T>, Fault>) -> Outcome<T> {
-    read.or_fail(Exit::Failed, UNREADABLE)?
+pub(super) fn require_row<T>(read: Result<Option<T>, Fault>) -> Outcome<T> {
+    read.or_fail(Exit::Failed, LOG_UNREADABLE)?
         .ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))
 }

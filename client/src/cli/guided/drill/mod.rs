@@ -3,11 +3,11 @@
 mod folder;
 mod lists;
 mod log;
+mod monitor;
 mod plan;
 mod run;
 mod score;
 mod units;
-mod watch;
 
 use clap::Subcommand;
 

@@ -11,7 +11,7 @@ use receipt::{Election, Fingerprint};
 use serde_json::json;
 
 use super::lists;
-use super::log::{self, UNREADABLE, VerifiedLog, required};
+use super::log::{self, LOG_UNREADABLE, VerifiedLog, require_row};
 use super::units::{self, UnitOptions};
 use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
@@ -93,12 +93,15 @@ impl PlanDrill {
     }
 
     fn write(&self, output: Output, log: &VerifiedLog<'_>, players: &[Player]) -> Outcome<Drill> {
-        let (rules, roster) = (&required(log.view.rules())?, &required(log.view.roster())?);
+        let (rules, roster) = (
+            &require_row(log.view.rules())?,
+            &require_row(log.view.roster())?,
+        );
         let [a, b, c, d, ..] = SystemRandom.id();
         let seed = self
             .seed
             .unwrap_or_else(|| u32::from_le_bytes([a, b, c, d]).into());
-        let codes = &units::playable(log, &self.chairs)?;
+        let codes = &units::playable_codes(log, &self.chairs)?;
         let sheets = self.units.sheets(seed, rules, roster, codes)?;
         let can_photograph = self.can_photograph()?;
         let photographs = if can_photograph {
@@ -120,7 +123,7 @@ impl PlanDrill {
             .or_fail(Exit::Usage, "the drill has too few precincts")
             .advise("lower --faults, --calls or --photographs")?;
         Folder::at(&self.out).create()?;
-        let size = log.view.tree_size().or_fail(Exit::Failed, UNREADABLE)?;
+        let size = log.view.tree_size().or_fail(Exit::Failed, LOG_UNREADABLE)?;
         let saved = SavedPlan {
             format: PlanFormat::V1,
             fingerprint: Fingerprint::of(*log.election.genesis()).to_string(),

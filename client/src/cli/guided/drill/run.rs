@@ -23,8 +23,8 @@ use receipt::leaf::Scope;
 use serde_json::json;
 
 use super::folder::open_drill;
-use super::log::{self, UNREADABLE, VerifiedLog, required};
-use super::watch::Watch;
+use super::log::{self, LOG_UNREADABLE, VerifiedLog, require_row};
+use super::monitor::DrillMonitor;
 use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
 use crate::cli::shared::output::counted;
@@ -112,7 +112,7 @@ impl RunDrill {
             .or_fail(Exit::Usage, "cannot read the chairs' keys")
             .advise("give their folder with --chairs DIR")?;
         let units = RunUnits::choose(&log.view, chairs, journal, planned)
-            .or_fail(Exit::Failed, UNREADABLE)?;
+            .or_fail(Exit::Failed, LOG_UNREADABLE)?;
         if units.keys.is_empty() {
             let why = "all its precincts have reports, other cards or another drill";
             return Err(outdated_plan(why));
@@ -164,7 +164,7 @@ impl RunDrill {
         }
         announce(output, drill, writer.now())?;
         let steps_done = &Cell::new(pace.finished.len());
-        let watch = Watch {
+        let watch = DrillMonitor {
             output,
             drill,
             chairs: &chairs,
@@ -209,24 +209,32 @@ impl RunDrill {
 
 /// Fails if the plan no longer fits the log.
 fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
-    let rules = required(log.view.rules())?;
+    let rules = require_row(log.view.rules())?;
     let mut units = drill.saved.plan.units.iter();
     if !units.all(|it| it.paper.lists_cells_of(rules.of_unit(&it.unit))) {
         return Err(outdated_plan("a candidate was added since it was made"));
     }
     let receipts = check_receipts(&log.view, log.election, &drill.notes()?)
-        .or_fail(Exit::Failed, UNREADABLE)?;
+        .or_fail(Exit::Failed, LOG_UNREADABLE)?;
     if receipts.verified == 0 && !receipts.problems.is_empty() {
         return Err(outdated_plan(
             "the log has none of the reports that it has sent; the rehearsal may have been reset",
         ));
     }
-    let closed = log.view.closed().or_fail(Exit::Failed, UNREADABLE)?;
+    let closed = log.view.closed().or_fail(Exit::Failed, LOG_UNREADABLE)?;
     if closed.is_some() {
         warn("this rehearsal was closed, so all reports will be marked as late");
     }
-    let gate = || log.view.gate(&Scope::All).or_fail(Exit::Failed, UNREADABLE);
-    if log.view.is_embargoed().or_fail(Exit::Failed, UNREADABLE)? {
+    let gate = || {
+        log.view
+            .gate(&Scope::All)
+            .or_fail(Exit::Failed, LOG_UNREADABLE)
+    };
+    if log
+        .view
+        .is_embargoed()
+        .or_fail(Exit::Failed, LOG_UNREADABLE)?
+    {
         warn(
             "the figures are under embargo; the score checks the totals once two publishers have ended it",
         );

@@ -10,7 +10,7 @@ use drill_client::words::first_few;
 use drill_client::{PLAYED_FILE, TelephoneCodes, playable_units};
 
 use super::lists;
-use super::log::{UNREADABLE, VerifiedLog};
+use super::log::{LOG_UNREADABLE, VerifiedLog};
 use crate::cli::headquarters::publish::county_in;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, warn};
@@ -108,13 +108,13 @@ fn warn_of_errors(rules: &Rules, sheets: &[(Unit, Worksheet)]) {
 }
 
 /// The units that have no report and no earlier drill, and whose valid cards are in the folder `chairs`.
-pub(super) fn playable(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<TelephoneCodes> {
+pub(super) fn playable_codes(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<TelephoneCodes> {
     const ADVICE: &str = "give this rehearsal's folder `sealed/chairs` with --chairs; after `tally rehearse` it is `chairs`";
     std::fs::read_dir(chairs)
         .or_unreadable(chairs)
         .advise(ADVICE)?;
     let units = playable_units(&log.view, chairs, |id| unit_keys(chairs, id).ok());
-    let (playable, without_cards) = units.or_fail(Exit::Failed, UNREADABLE)?;
+    let (playable, without_cards) = units.or_fail(Exit::Failed, LOG_UNREADABLE)?;
     let message = format!(
         "`{}` lacks the valid cards of {}",
         chairs.display(),

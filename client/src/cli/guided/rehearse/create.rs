@@ -11,8 +11,8 @@ use note::UnixSeconds;
 use super::ports::Ports;
 use super::rehearsal::{Rehearsal, SETTINGS_FILE, Settings};
 use super::{Rehearse, staff};
-use crate::cli::authority::embargo::Opening;
-use crate::cli::authority::import::{Defaults, ImportResult, ListOptions};
+use crate::cli::authority::embargo::OpeningTime;
+use crate::cli::authority::import::{Defaults, ImportOptions, ImportResult};
 use crate::cli::authority::safeguards;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
@@ -31,7 +31,7 @@ impl Rehearse {
         ports.expect_free()?;
         let opens = self.opening_option()?;
         let opens = opens.unwrap_or_else(|| SystemClock::start().unix());
-        let imported = self.import(output, opens, None)?;
+        let imported = self.read_list(output, opens, None)?;
         imported.say_sheets(output);
         output.say("making the keys");
         self.write_files(output, folder, &imported, ports)
@@ -78,9 +78,9 @@ impl Rehearse {
     ) -> Outcome<()> {
         let first = rehearsal.election.first();
         let list_hash = self.list_file().map(files::hash).transpose()?;
-        let is_same_list = list_hash.is_none() || list_hash == rehearsal.saved.list_hash;
-        let is_same = (is_same_list && self.list.is_empty()) || {
-            let imported = self.import(output, first.manifest().opens, Some(first.rules()))?;
+        let is_same_list = list_hash.is_none() || list_hash == rehearsal.settings.list_hash;
+        let is_same = (is_same_list && self.import.is_empty()) || {
+            let imported = self.read_list(output, first.manifest().opens, Some(first.rules()))?;
             imported.roster.to_string() == rehearsal.folder.read("roster.txt")?
                 && imported.rules.to_string() == rehearsal.folder.read("rules.txt")?
         };
@@ -112,17 +112,17 @@ impl Rehearse {
 
     /// `old_rules` has the time of the embargo and the safeguards of a rehearsal that continues. Otherwise an embargo
     /// without a time is planned to end with the drill.
-    fn import(
+    fn read_list(
         &self,
         output: Output,
         opens: UnixSeconds,
         old_rules: Option<&Rules>,
     ) -> Outcome<ImportResult> {
         let (mut options, mut imported) = if let Some(list) = self.list_file() {
-            let imported = self.list.read(list, Defaults::Recommended, output)?;
-            (self.list.clone(), imported)
+            let imported = self.import.read(list, Defaults::Recommended, output)?;
+            (self.import.clone(), imported)
         } else {
-            let options = self.list.or_sample();
+            let options = self.import.with_sample_answers();
             let imported = read_sample(&options, output)?;
             (options, imported)
         };
@@ -130,18 +130,18 @@ impl Rehearse {
         let length = u64::from(self.minutes).saturating_add(1).saturating_mul(60);
         let drill_ends = UnixSeconds::new(opens.get().saturating_add(length));
         if let Some(old_rules) = old_rules {
-            imported.rules = safeguards::set(imported.rules, old_rules.has_safeguards());
+            imported.rules = safeguards::set_enabled(imported.rules, old_rules.has_safeguards());
         }
         let release = old_rules.and_then(Rules::embargo).cloned();
-        options.embargo.usual_time = release.or_else(|| time::local(drill_ends, &zone));
-        let opening = Opening::new(Some(opens), zone);
+        options.embargo.default_time = release.or_else(|| time::local(drill_ends, &zone));
+        let opening = OpeningTime::new(Some(opens), zone);
         let offer = options.embargo.offer_for(imported.night);
         imported.rules = options.with_embargo(imported.rules, offer, &opening, output)?;
         Ok(imported)
     }
 }
 
-fn read_sample(options: &ListOptions, output: Output) -> Outcome<ImportResult> {
+fn read_sample(options: &ImportOptions, output: Output) -> Outcome<ImportResult> {
     let folder = tempfile::tempdir().or_fail(Exit::Failed, "cannot write the sample")?;
     let list = folder.path().join("sample.csv");
     files::write_new(&list, include_bytes!("sample.csv"))?;

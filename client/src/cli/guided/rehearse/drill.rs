@@ -82,7 +82,7 @@ impl Rehearsal {
             .option("--faults", faults.to_string())
             .option("--calls", usual.calls.min(1).to_string())
             .option("--photographs", photographs.to_string())
-            .option("--paper", pdf::Paper::from(self.saved.paper).name())
+            .option("--paper", pdf::Paper::from(self.settings.paper).name())
             .run(output)
     }
 

@@ -1,6 +1,5 @@
 //! `tally rehearse`: makes a rehearsal from a list of precincts, and runs it on this computer.
 
-mod begin;
 mod create;
 mod drill;
 mod health;
@@ -10,6 +9,7 @@ mod proxy;
 mod rehearsal;
 mod reset;
 mod staff;
+mod startup;
 mod welcome;
 
 use std::net::Ipv4Addr;
@@ -24,7 +24,7 @@ use self::proxy::Proxy;
 use self::rehearsal::Rehearsal;
 use self::welcome::Mode;
 use super::folder::Folder;
-use crate::cli::authority::import::ListOptions;
+use crate::cli::authority::import::ImportOptions;
 use crate::cli::on_network;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::WrittenTime;
@@ -80,7 +80,7 @@ pub(crate) struct Rehearse {
     #[arg(long, value_enum)]
     paper: Option<PaperSize>,
     #[command(flatten, next_help_heading = "The list")]
-    list: ListOptions,
+    import: ImportOptions,
 }
 
 impl Rehearse {
@@ -93,7 +93,7 @@ impl Rehearse {
             None if self.lan => Some(proxy::lan_address()?),
             address => address,
         };
-        let is_new = given_folder.is_none() && !Rehearsal::is_in(&folder);
+        let is_new = given_folder.is_none() && !Rehearsal::exists_in(&folder);
         if is_new {
             self.create(output, &folder)?;
         }
@@ -107,12 +107,12 @@ impl Rehearse {
         let (mode, option) = if self.drill {
             (Mode::Drill { minutes }, " --drill")
         } else {
-            (Mode::ByHand, "")
+            (Mode::Manual, "")
         };
         let command = rehearsal.command() + option;
         on_network(async {
             let stopped = stop_signal()?;
-            let proxy = Proxy::open(rehearsal.saved.ports, lan).await?;
+            let proxy = Proxy::open(rehearsal.settings.ports, lan).await?;
             let mut nodes = Nodes::start(&program, &rehearsal, command.clone())?;
             let outcome = tokio::select! {
                 // Ctrl-C reaches the nodes too. Their end is then no fault.
@@ -133,8 +133,8 @@ impl Rehearse {
 
     /// Applies the options that may differ from the last run.
     fn prepare(&self, output: Output, rehearsal: &mut Rehearsal) -> Outcome<()> {
-        let ports = self.base_port.map_or(rehearsal.saved.ports, Ports::from);
-        if ports != rehearsal.saved.ports && rehearsal.has_started() && !self.reset {
+        let ports = self.base_port.map_or(rehearsal.settings.ports, Ports::from);
+        if ports != rehearsal.settings.ports && rehearsal.has_started() && !self.reset {
             return Err(Failure::new(
                 Exit::Usage,
                 "nodes that have a log cannot move to other ports",
@@ -144,10 +144,10 @@ impl Rehearse {
         nodes::expect_none_running(&rehearsal.folder)?;
         ports.expect_free()?;
         if self.reset || !rehearsal.has_started() {
-            reset::empty_log(output, rehearsal)?;
+            reset::clear_log(output, rehearsal)?;
         }
-        rehearsal.saved.ports = ports;
-        rehearsal.saved.paper = self.paper.unwrap_or(rehearsal.saved.paper);
+        rehearsal.settings.ports = ports;
+        rehearsal.settings.paper = self.paper.unwrap_or(rehearsal.settings.paper);
         rehearsal.save()
     }
 }
@@ -155,7 +155,7 @@ impl Rehearse {
 /// Opens the rehearsal, and then forwards connections to its pages. Returns only on failure.
 async fn serve(output: Output, rehearsal: &Rehearsal, proxy: Proxy, mode: Mode) -> Outcome {
     let pages = proxy.addresses_on_cards();
-    for problem in on_thread(rehearsal, move |it| it.begin(output, &pages)).await? {
+    for problem in on_thread(rehearsal, move |it| it.finish_startup(output, &pages)).await? {
         warn(&problem);
     }
     if let Mode::Drill { minutes } = mode {
@@ -169,7 +169,7 @@ async fn serve(output: Output, rehearsal: &Rehearsal, proxy: Proxy, mode: Mode) 
     welcome::show(output, rehearsal, &proxy, mode)?;
     let drill = async {
         // People may be working at the desks, so a drill that fails does not stop the nodes.
-        if mode != Mode::ByHand
+        if mode != Mode::Manual
             && let Err(failure) = on_thread(rehearsal, move |it| it.play_drill(output)).await
         {
             output.failure(&failure);

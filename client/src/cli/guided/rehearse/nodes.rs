@@ -83,7 +83,7 @@ struct Node {
 
 impl Nodes {
     pub(super) fn start(program: &Path, rehearsal: &Rehearsal, command: String) -> Outcome<Self> {
-        let plans = rehearsal.saved.ports.nodes();
+        let plans = rehearsal.settings.ports.node_plans();
         let running = plans.iter().map(|it| Node::start(program, rehearsal, it));
         Ok(Self {
             running: running.collect::<Outcome<_>>()?,

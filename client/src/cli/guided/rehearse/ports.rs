@@ -22,7 +22,7 @@ impl Ports {
             .unwrap_or(Self(DEFAULT_BASE))
     }
 
-    pub(super) fn nodes(self) -> Vec<NodePlan> {
+    pub(super) fn node_plans(self) -> Vec<NodePlan> {
         NodePlan::on_loopback(NODE_COUNT, self.0).unwrap_or_default()
     }
 
@@ -32,7 +32,7 @@ impl Ports {
     }
 
     /// The address of the health page.
-    pub(super) fn health(self) -> SocketAddr {
+    pub(super) fn health_address(self) -> SocketAddr {
         self.at_offset(23)
     }
 
@@ -50,11 +50,11 @@ impl Ports {
     }
 
     fn first_in_use(self) -> Option<SocketAddr> {
-        let nodes = self.nodes().into_iter();
+        let nodes = self.node_plans().into_iter();
         let all =
             nodes.flat_map(|node| [node.api, node.peers, node.operations, pages_address(&node)]);
         all.chain(self.proxy_addresses())
-            .chain([self.health()])
+            .chain([self.health_address()])
             .find(|address| TcpListener::bind(address).is_err())
     }
 }

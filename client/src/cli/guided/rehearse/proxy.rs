@@ -81,7 +81,7 @@ impl Proxy {
 
     pub(super) fn addresses_on_cards(&self) -> CardAddresses {
         let addresses = self.ports.proxy_addresses();
-        let [first, second] = addresses.map(|it| format!("http://{}", self.public(it)));
+        let [first, second] = addresses.map(|it| format!("http://{}", self.public_address(it)));
         CardAddresses {
             first,
             second: Some(second),
@@ -89,13 +89,13 @@ impl Proxy {
     }
 
     /// The same port at the address that phones reach, if there is one.
-    pub(super) fn public(&self, local: SocketAddr) -> SocketAddr {
+    pub(super) fn public_address(&self, local: SocketAddr) -> SocketAddr {
         self.lan.map_or(local, |lan| (lan, local.port()).into())
     }
 
     /// Forwards connections until it is dropped.
     pub(super) async fn forward(self) {
-        let nodes = self.ports.nodes().into_iter().map(|plan| Backend {
+        let nodes = self.ports.node_plans().into_iter().map(|plan| Backend {
             address: pages_address(&plan),
             is_frozen: watch::Sender::new(false),
         });

@@ -25,7 +25,7 @@ pub(super) const START_STEP: &str = "start";
 pub(super) struct Rehearsal {
     pub(super) folder: Folder,
     pub(super) election: Arc<Election>,
-    pub(super) saved: Settings,
+    pub(super) settings: Settings,
 }
 
 /// What a rehearsal keeps between two runs.
@@ -50,12 +50,12 @@ pub(super) struct SavedCard {
 }
 
 impl Rehearsal {
-    pub(super) fn is_in(folder: &Folder) -> bool {
+    pub(super) fn exists_in(folder: &Folder) -> bool {
         folder.has(SETTINGS_FILE)
     }
 
     pub(super) fn open(folder: Folder) -> Outcome<Self> {
-        if !Self::is_in(&folder) {
+        if !Self::exists_in(&folder) {
             let what = format!(
                 "`tally rehearse` did not make the folder `{}`",
                 folder.root().display()
@@ -65,13 +65,13 @@ impl Rehearsal {
         }
         Ok(Self {
             election: trust::open_at(&folder.path("bundle"), None)?.election,
-            saved: folder.read_toml(SETTINGS_FILE)?,
+            settings: folder.read_toml(SETTINGS_FILE)?,
             folder,
         })
     }
 
     pub(super) fn save(&self) -> Outcome<()> {
-        self.folder.write_toml(SETTINGS_FILE, &self.saved)
+        self.folder.write_toml(SETTINGS_FILE, &self.settings)
     }
 
     pub(super) fn has_started(&self) -> bool {
@@ -96,7 +96,7 @@ impl Rehearsal {
     }
 
     pub(super) fn cluster(&self) -> Cluster {
-        let nodes = self.saved.ports.nodes();
+        let nodes = self.settings.ports.node_plans();
         Cluster {
             folder: self.folder.clone(),
             nodes: nodes.iter().map(|node| node.api.to_string()).collect(),
@@ -109,7 +109,7 @@ impl Rehearsal {
 /// Fails if the folder has a live election, whose log must never be emptied or served without TLS.
 pub(super) fn refuse_live(folder: &Folder) -> Outcome<()> {
     let opened = trust::open_at(&folder.path("bundle"), None);
-    if folder.has(setup::ANSWERS)
+    if folder.has(setup::ANSWERS_FILE)
         || opened.is_ok_and(|opened| opened.election.kind() == ElectionKind::Live)
     {
         let what = format!(

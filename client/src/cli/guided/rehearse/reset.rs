@@ -10,26 +10,30 @@ use crate::cli::guided::changes;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, warn};
 
 /// Deletes the nodes' data. Of the outbox only the acts on which printed cards depend remain, without their receipts.
-pub(super) fn empty_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()> {
+pub(super) fn clear_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()> {
     if rehearsal.has_started() {
         let acts = changes::read_changes(&rehearsal.folder)?.into_iter();
-        rehearsal.saved.kept_acts = acts.map(|(name, _)| name).collect();
+        rehearsal.settings.kept_acts = acts.map(|(name, _)| name).collect();
         rehearsal.save()?;
         output.say("deleting all reports and decisions; people at headquarters choose a new PIN");
         output.say("cards from `tally headquarters cards` work again after `tally headquarters restore --lists FILE`");
     }
-    let (folder, saved) = (&rehearsal.folder, &rehearsal.saved);
+    let (folder, settings) = (&rehearsal.folder, &rehearsal.settings);
     folder.mark_undone(START_STEP)?;
     for file in folder.list("outbox") {
         let name = file.strip_suffix(".note");
-        if !saved.kept_acts.iter().any(|it| Some(it.as_str()) == name) {
+        if !settings
+            .kept_acts
+            .iter()
+            .any(|it| Some(it.as_str()) == name)
+        {
             folder.remove(&format!("outbox/{file}"))?;
         }
     }
     for file in files_ending(&folder.path("bundle"), "receipt").or_unreadable(folder.root())? {
         std::fs::remove_file(&file).or_unwritable(&file)?;
     }
-    for node in saved.ports.nodes() {
+    for node in settings.ports.node_plans() {
         folder.remove(&format!("nodes/{}/data", node.id))?;
     }
     folder.remove(DRILL_FOLDER)?;
@@ -37,13 +41,13 @@ pub(super) fn empty_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()
     folder.remove(staff::OUTBOX)
 }
 
-/// Sends the acts that [`empty_log`] has kept to the new log.
+/// Sends the acts that [`clear_log`] has kept to the new log.
 pub(super) fn send_kept_acts(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
-    if rehearsal.saved.kept_acts.is_empty() {
+    if rehearsal.settings.kept_acts.is_empty() {
         return Ok(());
     }
     output.say("keeping amendments, added precincts and replacement cards");
-    for name in &rehearsal.saved.kept_acts {
+    for name in &rehearsal.settings.kept_acts {
         let step = rehearsal.cluster().step("outbox send --yes").operand(name);
         let step = step.option("--outbox", rehearsal.folder.path("outbox"));
         match step.run(output) {

@@ -34,11 +34,11 @@ pub(super) fn cards(rehearsal: &Rehearsal) -> Outcome<Vec<Card>> {
                 .or_fail(Exit::Usage, "a code in `rehearsal.toml` is damaged")?,
         })
     };
-    rehearsal.saved.cards.iter().map(card).collect()
+    rehearsal.settings.cards.iter().map(card).collect()
 }
 
 /// Lets the cards' holders sign in and sign.
-pub(super) fn activate(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
+pub(super) fn activate_cards(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
     let cluster = rehearsal.cluster();
     let key = |number| rehearsal.key_file("registrar", number);
     let registrar = Passphrases::default().signer(output, &key(1))?;

@@ -42,7 +42,7 @@ struct DeskLink {
 /// Who reports in a rehearsal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Mode {
-    ByHand,
+    Manual,
     Drill { minutes: u16 },
 }
 
@@ -78,12 +78,15 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: M
         later_cards: reissued.iter().map(ToString::to_string).collect(),
         pages,
         second_pages: second,
-        health: format!("http://{}/", proxy.public(rehearsal.saved.ports.health())),
+        health: format!(
+            "http://{}/",
+            proxy.public_address(rehearsal.settings.ports.health_address())
+        ),
         manual: installed::manual().map(|page| page.display().to_string()),
     };
     output.result("tally.rehearsal/v1", &welcome, || {
         let text = match mode {
-            Mode::ByHand => welcome.text(rehearsal, proxy),
+            Mode::Manual => welcome.text(rehearsal, proxy),
             Mode::Drill { .. } => welcome.drill_text(rehearsal),
         };
         text + &embargo_text(rehearsal).unwrap_or_default()
@@ -166,7 +169,7 @@ impl Welcome {
             "cannot reach these addresses; run it again with --lan before you print cards"
         };
         let folder = shell::path(rehearsal.folder.root().components().as_path());
-        let afterwards = if rehearsal.saved.list_hash.is_some() {
+        let afterwards = if rehearsal.settings.list_hash.is_some() {
             format!("The night   tally election setup {folder}")
         } else {
             "Your list   tally rehearse precincts.xlsx --out NEW-FOLDER".to_owned()

@@ -10,7 +10,7 @@ use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::names;
 use crate::cli::shared::paper_size::PaperSize;
 
-pub(in crate::cli::guided) const ANSWERS: &str = "setup.toml";
+pub(in crate::cli::guided) const ANSWERS_FILE: &str = "setup.toml";
 
 /// The roles that a manifest must fill.
 const ROLES: [Role; 6] = [

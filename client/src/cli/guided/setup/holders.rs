@@ -9,25 +9,25 @@ use receipt::leaf::Role;
 use serde::{Deserialize, Serialize};
 
 use super::answers::Holder;
-use super::next::{HERE_OR_THEIR_OWN, NextStep, Stage};
+use super::next_step::{NextStep, Stage, THIS_OR_OWN_COMPUTER};
 use super::{Setup, SetupRun};
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets, wrong_file};
 
 /// The file that marks a holder's folder.
-pub(super) const LABEL_FILE: &str = "holder.toml";
+pub(super) const MARKER_FILE: &str = "holder.toml";
 
 /// The key of the backup service under an embargo. It can read all figures, and sign nothing.
 pub(super) const READ_KEY: &str = "backup-reader.key";
 
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct Label {
+pub(super) struct HolderMarker {
     election: String,
     pub(super) holder: Holder,
 }
 
 /// A holder's key on this computer.
-pub(super) struct PresentKey {
+pub(super) struct LocalKey {
     pub(super) file: PathBuf,
     /// Empty if the holder types the passphrase.
     pub(super) passphrase_files: Vec<PathBuf>,
@@ -36,22 +36,22 @@ pub(super) struct PresentKey {
 impl SetupRun<'_> {
     /// Writes `people.txt`, or says whose keys are missing.
     pub(super) fn collect_keys(&self) -> Outcome<Option<NextStep>> {
-        self.take_public_keys()?;
+        self.import_public_keys()?;
         if self.keyless_holders().next().is_some() {
             Stage::HolderKeys.announce(self.output);
         }
         for holder in self.keyless_holders() {
-            let (dir, label) = (self.folder_of(holder), self.label(holder));
-            dir.write_toml(LABEL_FILE, &label)?;
+            let (dir, marker) = (self.folder_of(holder), self.marker(holder));
+            dir.write_toml(MARKER_FILE, &marker)?;
             let readme = format!(
                 include_str!("holder.txt"),
                 name = holder.name,
                 id = holder.id,
-                election = label.election
+                election = marker.election
             );
             dir.write("README.txt", readme)?;
             if self.confirm_presence(holder, "to choose a passphrase")? {
-                for (role, key) in label.make_keys(self.options, self.output, &dir)? {
+                for (role, key) in marker.make_keys(self.options, self.output, &dir)? {
                     self.folder
                         .write(&public_file(holder, role), format!("{key}\n"))?;
                 }
@@ -59,7 +59,7 @@ impl SetupRun<'_> {
         }
         let absent: Vec<&Holder> = self.keyless_holders().collect();
         if !absent.is_empty() {
-            return Ok(Some(self.wait_for_keys(&absent)));
+            return Ok(Some(self.missing_keys_step(&absent)));
         }
         let lines = self
             .holder_roles()
@@ -92,7 +92,7 @@ impl SetupRun<'_> {
         Ok(Some(format!("key reader {}", self.folder.read(PUBLIC)?)))
     }
 
-    fn wait_for_keys(&self, absent: &[&Holder]) -> NextStep {
+    fn missing_keys_step(&self, absent: &[&Holder]) -> NextStep {
         let mut instructions = vec![
             "Run this again when they are here:".to_owned(),
             format!("  {}", self.command()),
@@ -109,13 +109,13 @@ impl SetupRun<'_> {
         NextStep {
             state: vec![format!("{count} of {total} key holders have no keys yet.")],
             stage: Stage::HolderKeys,
-            who: names(absent, " and "),
-            location: HERE_OR_THEIR_OWN.to_owned(),
+            who: join_names(absent, " and "),
+            location: THIS_OR_OWN_COMPUTER.to_owned(),
             instructions,
         }
     }
 
-    pub(super) fn come_here_instructions(&self) -> [String; 2] {
+    pub(super) fn in_person_instructions(&self) -> [String; 2] {
         let advice = "Run this again when they are here. Add --keys DIR for a holder's folder on a memory stick:";
         [advice.to_owned(), format!("  {}", self.command())]
     }
@@ -128,7 +128,7 @@ impl SetupRun<'_> {
     }
 
     /// Takes the public lines of `--hand-in`. Signatures are taken when the manifest is drafted.
-    fn take_public_keys(&self) -> Outcome<()> {
+    fn import_public_keys(&self) -> Outcome<()> {
         for file in &self.options.hand_in {
             let text = files::read_text(file)?;
             if signature_lines(&text).next().is_some() {
@@ -143,16 +143,17 @@ impl SetupRun<'_> {
                 return Err(Failure::new(Exit::Usage, what)
                     .advise("hand in the file that the holder's command named"));
             }
-            keys.iter().try_for_each(|key| self.take_public_key(key))?;
+            keys.iter()
+                .try_for_each(|key| self.import_public_key(key))?;
         }
         Ok(())
     }
 
-    fn take_public_key(&self, key: &VerifierKey) -> Outcome<()> {
+    fn import_public_key(&self, key: &VerifierKey) -> Outcome<()> {
         let name = key.name().as_str();
         let owner = self
             .holder_roles()
-            .find(|(holder, role)| self.label(holder).key_name(*role) == name);
+            .find(|(holder, role)| self.marker(holder).key_name(*role) == name);
         let (holder, role) = owner.ok_or_else(|| {
             Failure::new(
                 Exit::Usage,
@@ -183,12 +184,12 @@ impl SetupRun<'_> {
     }
 
     /// The holder's key, if it is on this computer and the holder is here to open it.
-    pub(super) fn present_key(
+    pub(super) fn find_local_key(
         &self,
         holder: &Holder,
         role: Role,
         purpose: &str,
-    ) -> Outcome<Option<PresentKey>> {
+    ) -> Outcome<Option<LocalKey>> {
         let public = self.public_key(holder, role)?;
         let moved = self.options.keys.iter().map(Folder::at);
         let folders = moved.chain([self.folder_of(holder)]);
@@ -196,7 +197,7 @@ impl SetupRun<'_> {
         match files.find(|file| keyfile::read(file).is_ok_and(|key| *key.verifier() == public)) {
             Some(file) if self.confirm_presence(holder, purpose)? => {
                 let passphrase_files = self.options.passphrase_of(&holder.id).files;
-                Ok(Some(PresentKey {
+                Ok(Some(LocalKey {
                     file,
                     passphrase_files,
                 }))
@@ -237,15 +238,15 @@ impl SetupRun<'_> {
         })
     }
 
-    fn label(&self, holder: &Holder) -> Label {
-        Label {
+    fn marker(&self, holder: &Holder) -> HolderMarker {
+        HolderMarker {
             election: self.answers.election.clone(),
             holder: holder.clone(),
         }
     }
 }
 
-impl Label {
+impl HolderMarker {
     /// As `tally key new --person HOLDER-ROLE` names it.
     fn key_name(&self, role: Role) -> String {
         format!("{}/hq/{}-{role}", self.election, self.holder.id)
@@ -288,7 +289,7 @@ fn new_key(name: &str) -> Outcome<SignerKey> {
     Ok(SignerKey::from_seed(name, SystemRandom.card_seed()))
 }
 
-pub(super) fn names(holders: &[&Holder], separator: &str) -> String {
+pub(super) fn join_names(holders: &[&Holder], separator: &str) -> String {
     let names: Vec<&str> = holders.iter().map(|holder| holder.name.as_str()).collect();
     names.join(separator)
 }

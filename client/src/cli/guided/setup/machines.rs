@@ -14,10 +14,10 @@ use receipt::Fingerprint;
 use serde::{Deserialize, Serialize};
 
 use super::answers::{Answers, MACHINES};
-use super::next::{NextStep, SETUP_COMPUTER, Stage};
+use super::next_step::{NextStep, SETUP_COMPUTER, Stage};
 use super::{Setup, SetupRun};
-use crate::cli::administrator::node::settings::bracketed;
-use crate::cli::administrator::package_settings::EtcFolder;
+use crate::cli::administrator::etc_folder::EtcFolder;
+use crate::cli::administrator::node::settings::bracket_ipv6;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::{
@@ -25,7 +25,7 @@ use crate::cli::shared::{
 };
 
 /// The file that marks a machine's folder.
-pub(super) const LABEL_FILE: &str = "machine.toml";
+pub(super) const MARKER_FILE: &str = "machine.toml";
 
 /// The port for clients that `tally node install` chooses.
 const API_PORT: u16 = 7100;
@@ -33,7 +33,7 @@ const API_PORT: u16 = 7100;
 const BAD_NAME: &str = "the nodes' keys cannot be named";
 
 #[derive(Debug, Serialize, Deserialize)]
-struct Label {
+struct MachineMarker {
     id: String,
     host: String,
     is_spare: bool,
@@ -88,17 +88,17 @@ impl LogKey {
 }
 
 /// The host of the machine with this id; `None` if its folder is unfinished.
-pub(super) fn host_in_label(election: &Folder, id: &str) -> Outcome<Option<String>> {
-    let file = format!("{MACHINES}/{id}/{LABEL_FILE}");
-    let label = election
+pub(super) fn read_host(election: &Folder, id: &str) -> Outcome<Option<String>> {
+    let file = format!("{MACHINES}/{id}/{MARKER_FILE}");
+    let marker = election
         .has(&file)
-        .then(|| election.read_toml::<Label>(&file));
-    Ok(label.transpose()?.map(|it| it.host))
+        .then(|| election.read_toml::<MachineMarker>(&file));
+    Ok(marker.transpose()?.map(|it| it.host))
 }
 
 /// Where clients reach the node on a machine that is installed by hand.
-pub(super) fn address(host: &str) -> String {
-    format!("{}:{API_PORT}", bracketed(host))
+pub(super) fn api_address(host: &str) -> String {
+    format!("{}:{API_PORT}", bracket_ipv6(host))
 }
 
 impl SetupRun<'_> {
@@ -206,19 +206,19 @@ impl SetupRun<'_> {
     }
 
     /// Adds the signed election to each machine's folder.
-    pub(super) fn pack_machines(&self, fingerprint: Fingerprint) -> Outcome<()> {
+    pub(super) fn bundle_machines(&self, fingerprint: Fingerprint) -> Outcome<()> {
         self.machines()
-            .try_for_each(|it| self.pack_machine(&it, fingerprint))
+            .try_for_each(|it| self.bundle_machine(&it, fingerprint))
     }
 
-    pub(super) fn pack_machine(
+    pub(super) fn bundle_machine(
         &self,
         machine: &Machine<'_>,
         fingerprint: Fingerprint,
     ) -> Outcome<()> {
         let dir = self.folder_for(machine);
         self.folder.copy("bundle", &dir)?;
-        let label = Label {
+        let marker = MachineMarker {
             id: machine.id.clone(),
             host: machine.host.to_owned(),
             is_spare: machine.is_spare,
@@ -226,7 +226,7 @@ impl SetupRun<'_> {
             fingerprint: fingerprint.to_string(),
             pages: self.answers.page_addresses().cloned().collect(),
         };
-        dir.write_toml(LABEL_FILE, &label)
+        dir.write_toml(MARKER_FILE, &marker)
     }
 
     /// The commands that bring a machine's folder there and install it.
@@ -234,7 +234,7 @@ impl SetupRun<'_> {
         let Machine { id, host, .. } = machine;
         let folder = shell::path(self.folder_for(machine).root());
         [
-            format!("  scp -r tally_*.deb {folder} root@{}:", bracketed(host)),
+            format!("  scp -r tally_*.deb {folder} root@{}:", bracket_ipv6(host)),
             format!("  ssh root@{host} 'apt-get install -y ./tally_*.deb'"),
             format!("  ssh -t root@{host} tally election setup {id}"),
         ]
@@ -253,14 +253,14 @@ fn write_pair(folder: &Folder, name: &str, pair: &Pair, passphrase: &Passphrase)
 
 /// Does a machine's part: installs the node and starts its service.
 pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<NextStep> {
-    let Label {
+    let MachineMarker {
         id,
         host,
         is_spare,
         time_zone,
         fingerprint,
         pages,
-    } = dir.read_toml(LABEL_FILE)?;
+    } = dir.read_toml(MARKER_FILE)?;
     output.say(&format!("this folder is for the machine {host}"));
     page_files::warn_if_missing();
     let installed = Folder::at(EtcFolder::open(Path::new("/"))?.path(&id));
@@ -281,7 +281,7 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
     start_service(&unit).advise(format!(
         "`journalctl --unit {unit}` says why; then run this command again"
     ))?;
-    let address = address(&host);
+    let address = api_address(&host);
     let instructions = if is_spare {
         [
             "If a machine is lost, two key holders run this in that folder, after `. ./tally.env`:"

@@ -4,15 +4,15 @@ use note::{Limits, SignedNote};
 use receipt::leaf::Role;
 
 use super::answers::{Answers, Holder, MIN_SIGNERS};
-use super::holders::{PresentKey, names, signature_lines};
-use super::next::{HERE_OR_THEIR_OWN, NextStep, Stage};
+use super::holders::{LocalKey, join_names, signature_lines};
+use super::next_step::{NextStep, Stage, THIS_OR_OWN_COMPUTER};
 use super::{Setup, SetupRun, questions};
 use crate::cli::auditor::log::time_zone;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, warn};
 
-pub(super) const CEREMONY: &str = "ceremony";
+pub(super) const CEREMONY_DIR: &str = "ceremony";
 
 /// Once this is true, nothing that the manifest depends on is made again.
 pub(super) fn is_signed(folder: &Folder) -> bool {
@@ -27,7 +27,10 @@ impl SetupRun<'_> {
     /// Makes the chairs' keys and the unsigned versions, again if one of their inputs has changed.
     pub(super) fn draft(&self) -> Outcome<()> {
         let folder = &self.folder;
-        folder.write("election.toml", plan(&self.answers, &self.answers.origin))?;
+        folder.write(
+            "election.toml",
+            plan_text(&self.answers, &self.answers.origin),
+        )?;
         folder.run_once("chairs", &folder.read("roster.txt")?, || {
             self.output.say("making the chairs' keys");
             folder.remove("sealed")?;
@@ -47,22 +50,22 @@ impl SetupRun<'_> {
         ];
         let inputs: Outcome<String> = inputs.iter().map(|name| folder.read(name)).collect();
         folder.run_once("draft", &inputs?, || {
-            if folder.has(CEREMONY) {
+            if folder.has(CEREMONY_DIR) {
                 warn("the election has changed; signatures of the earlier text do not count");
             }
-            folder.remove(CEREMONY)?;
+            folder.remove(CEREMONY_DIR)?;
             Step::new("election new")
                 .option("--plan", folder.path("election.toml"))
-                .option("--out", folder.path(CEREMONY))
+                .option("--out", folder.path(CEREMONY_DIR))
                 .run(self.output)?;
             // Key holders proofread the hours in this zone, also on their own computers.
             let zone = format!("{}\n", self.answers.time_zone);
-            folder.write(&format!("{CEREMONY}/{}", time_zone::FILE), zone)?;
+            folder.write(&format!("{CEREMONY_DIR}/{}", time_zone::FILE), zone)?;
             if self.answers.spare.is_none() {
                 return Ok(());
             }
             Step::new("election successors --deep 1")
-                .operand(folder.path(CEREMONY))
+                .operand(folder.path(CEREMONY_DIR))
                 .run(self.output)
         })
     }
@@ -70,7 +73,7 @@ impl SetupRun<'_> {
     /// Writes the bundle, or says whose signatures are missing.
     pub(super) fn collect_signatures(&self) -> Outcome<Option<NextStep>> {
         Stage::Signatures.announce(self.output);
-        self.take_signatures()?;
+        self.import_signatures()?;
         let authority = self.holders_of(Role::Authority).into_iter();
         let (mut signers, non_signers): (Vec<_>, Vec<_>) =
             authority.partition(|it| unsigned_versions(&self.folder, it).is_empty());
@@ -79,7 +82,9 @@ impl SetupRun<'_> {
             if signers.len() >= MIN_SIGNERS {
                 break;
             }
-            if let Some(key) = self.present_key(holder, Role::Authority, "to proofread and sign")? {
+            if let Some(key) =
+                self.find_local_key(holder, Role::Authority, "to proofread and sign")?
+            {
                 self.output
                     .say(&questions::summary(&self.answers).lines().join("\n"));
                 if self.answers.spare.is_some() {
@@ -93,7 +98,7 @@ impl SetupRun<'_> {
             }
         }
         if signers.len() < MIN_SIGNERS {
-            return Ok(Some(self.wait_for_signatures(signers.len(), &absent)));
+            return Ok(Some(self.missing_signatures_step(signers.len(), &absent)));
         }
         self.assemble(&signers).map(|()| None)
     }
@@ -125,11 +130,11 @@ impl SetupRun<'_> {
         std::fs::rename(folder.path(STAGING), folder.path("bundle")).or_unwritable(folder.root())
     }
 
-    fn wait_for_signatures(&self, count: usize, absent: &[&Holder]) -> NextStep {
-        let mut instructions = self.come_here_instructions().to_vec();
+    fn missing_signatures_step(&self, count: usize, absent: &[&Holder]) -> NextStep {
+        let mut instructions = self.in_person_instructions().to_vec();
         instructions.push(format!(
             "Or send them the folder {}, which has no secret. They put it into their own folder and run:",
-            self.folder.quoted(CEREMONY)
+            self.folder.quoted(CEREMONY_DIR)
         ));
         for holder in absent {
             instructions.push(format!("  tally election setup {}", holder.id));
@@ -140,22 +145,22 @@ impl SetupRun<'_> {
         NextStep {
             state: vec![state],
             stage: Stage::Signatures,
-            who: format!("{missing} of {}", names(absent, ", ")),
-            location: HERE_OR_THEIR_OWN.to_owned(),
+            who: format!("{missing} of {}", join_names(absent, ", ")),
+            location: THIS_OR_OWN_COMPUTER.to_owned(),
             instructions,
         }
     }
 
     /// Takes the signature lines of `--hand-in`.
-    fn take_signatures(&self) -> Outcome<()> {
+    fn import_signatures(&self) -> Outcome<()> {
         for file in &self.options.hand_in {
             for line in signature_lines(&files::read_text(file)?) {
-                if !self.take_signature(line)? {
+                if !self.import_signature(line)? {
                     let what = format!(
                         "`{}` has a signature of another text or key",
                         file.display()
                     );
-                    let ceremony = self.folder.quoted(CEREMONY);
+                    let ceremony = self.folder.quoted(CEREMONY_DIR);
                     return Err(Failure::new(Exit::Invalid, what)
                         .advise(format!("send the holder {ceremony} as it is now")));
                 }
@@ -165,7 +170,7 @@ impl SetupRun<'_> {
     }
 
     /// Stores a signature with the version that it signs. Returns whether there is one.
-    fn take_signature(&self, line: &str) -> Outcome<bool> {
+    fn import_signature(&self, line: &str) -> Outcome<bool> {
         for version in versions(&self.folder) {
             let text = self.folder.read(&format!("{version}/manifest.txt"))?;
             let Some(note) = signed_note(&text, line) else {
@@ -194,7 +199,7 @@ pub(super) fn sign(
     output: Output,
     folder: &Folder,
     holder: &Holder,
-    key: PresentKey,
+    key: LocalKey,
 ) -> Outcome<()> {
     let versions = unsigned_versions(folder, holder);
     if versions.is_empty() {
@@ -209,7 +214,7 @@ pub(super) fn sign(
     for version in &versions {
         folder.remove(&note_file(version, holder))?;
     }
-    Step::new(if options.list.yes {
+    Step::new(if options.import.yes {
         "election sign --yes"
     } else {
         "election sign"
@@ -219,7 +224,7 @@ pub(super) fn sign(
             .iter()
             .map(|version| folder.path(version).join("manifest.txt")),
     )
-    .option("--bundle", folder.path(CEREMONY))
+    .option("--bundle", folder.path(CEREMONY_DIR))
     .option("--key", key.file)
     .options("--passphrase-file", key.passphrase_files)
     .run_verbose(output)
@@ -238,11 +243,13 @@ pub(super) fn signatures(folder: &Folder, holder: &Holder) -> Outcome<String> {
 
 /// The folder of each version.
 fn versions(folder: &Folder) -> Vec<String> {
-    let successors = format!("{CEREMONY}/successors");
+    let successors = format!("{CEREMONY_DIR}/successors");
     let names = folder.list(&successors);
     let dirs = names.iter().map(|name| format!("{successors}/{name}"));
     let dirs = dirs.filter(|version| folder.path(version).is_dir());
-    std::iter::once(CEREMONY.to_owned()).chain(dirs).collect()
+    std::iter::once(CEREMONY_DIR.to_owned())
+        .chain(dirs)
+        .collect()
 }
 
 /// The versions whose present text the holder has not signed.
@@ -262,7 +269,7 @@ fn note_file(version: &str, holder: &Holder) -> String {
 }
 
 /// The plan, as `tally election new` and `next` read it.
-pub(super) fn plan(answers: &Answers, origin: &str) -> String {
+pub(super) fn plan_text(answers: &Answers, origin: &str) -> String {
     let Answers {
         election,
         opens,

@@ -11,7 +11,7 @@ mod holders;
 mod hosting;
 mod machines;
 mod manifest;
-mod next;
+mod next_step;
 mod questions;
 mod remote_holder;
 mod source;
@@ -24,14 +24,14 @@ use client_core::clock::{Clock as _, SystemClock};
 use client_core::shell;
 use keyfile::Passphrase;
 
-pub(super) use self::answers::ANSWERS;
+pub(super) use self::answers::ANSWERS_FILE;
 use self::answers::Answers;
 use self::hosting::HostingOptions;
-use self::next::{NextStep, Stage};
+use self::next_step::{NextStep, Stage};
 use self::questions::AnswerOptions;
 use super::folder::Folder;
 use super::print;
-use crate::cli::authority::import::ListOptions;
+use crate::cli::authority::import::ImportOptions;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, Passphrases};
 
 /// Prepare the night that counts, step by step: keys, signatures, cards, machines.
@@ -78,24 +78,27 @@ pub(crate) struct Setup {
     #[command(flatten, next_help_heading = "The machines")]
     hosting: HostingOptions,
     #[command(flatten, next_help_heading = "The list")]
-    list: ListOptions,
+    import: ImportOptions,
 }
 
 impl Setup {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let source = Folder::at(&self.source);
-        if source.has(holders::LABEL_FILE) {
+        if source.has(holders::MARKER_FILE) {
             return remote_holder::run_holder_step(&self, output, &source)?.show(output);
         }
-        if source.has(machines::LABEL_FILE) {
+        if source.has(machines::MARKER_FILE) {
             return machines::install(&self, output, &source)?.show(output);
         }
-        let folder = if source.has(ANSWERS) {
+        let folder = if source.has(ANSWERS_FILE) {
             source
         } else {
             Folder::at(&self.out)
         };
-        let _lock = folder.has(ANSWERS).then(|| folder.lock()).transpose()?;
+        let _lock = folder
+            .has(ANSWERS_FILE)
+            .then(|| folder.lock())
+            .transpose()?;
         let answers = self.resolve_answers(output, &folder)?;
         let run = SetupRun {
             options: &self,
@@ -174,7 +177,7 @@ impl SetupRun<'_> {
 
     fn has_opened(&self) -> bool {
         let now = SystemClock::start().unix();
-        questions::opening(&self.answers).is_ok_and(|(opens, _)| opens <= now)
+        questions::opening_time(&self.answers).is_ok_and(|(opens, _)| opens <= now)
     }
 
     /// Sheets have no secret, so they are drawn again if they are missing or the bundle has a further amendment.

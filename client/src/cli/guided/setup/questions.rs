@@ -8,8 +8,8 @@ use jiff::tz::TimeZone;
 use note::UnixSeconds;
 
 use super::answers::{Answers, Holder, check_holders, check_machines, host_of};
-use crate::cli::administrator::node::install::host;
-use crate::cli::authority::origin;
+use crate::cli::administrator::node::install::parse_host;
+use crate::cli::authority::parse_origin;
 use crate::cli::shared::calendar::zone;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::{WrittenTime, hours_in_words, in_words};
@@ -187,7 +187,7 @@ impl AnswerOptions {
 }
 
 /// When the election opens, and its time zone.
-pub(super) fn opening(answers: &Answers) -> Outcome<(UnixSeconds, TimeZone)> {
+pub(super) fn opening_time(answers: &Answers) -> Outcome<(UnixSeconds, TimeZone)> {
     let zone = zone(&answers.time_zone).map_err(bad_answer)?;
     Ok((parse_time(&answers.opens, &zone).map_err(bad_answer)?, zone))
 }
@@ -280,13 +280,13 @@ fn second_address(text: &str, first: &str) -> Result<Option<String>, String> {
 fn log_name(pages: &str, election: &str) -> String {
     let name_with_host = host_of(pages).map(|host| format!("{host}/{election}"));
     name_with_host
-        .filter(|name| origin(name).is_ok())
+        .filter(|name| parse_origin(name).is_ok())
         .unwrap_or_else(|| format!("tally/{election}"))
 }
 
 fn parse_hosts(text: &str) -> Result<Vec<String>, String> {
     let words = text.split([',', ' ']).filter(|word| !word.is_empty());
-    let hosts = words.map(host).collect::<Result<Vec<_>, _>>()?;
+    let hosts = words.map(parse_host).collect::<Result<Vec<_>, _>>()?;
     check_machines(&hosts).map(|()| hosts)
 }
 
@@ -294,5 +294,5 @@ fn spare_host(text: &str, machines: &[String]) -> Result<Option<String>, String>
     if machines.iter().any(|it| it.eq_ignore_ascii_case(text)) {
         return Err("the spare needs its own machine".to_owned());
     }
-    (!text.is_empty()).then(|| host(text)).transpose()
+    (!text.is_empty()).then(|| parse_host(text)).transpose()
 }

@@ -3,30 +3,30 @@
 use receipt::leaf::Role;
 
 use super::answers::Holder;
-use super::holders::{LABEL_FILE, Label, PresentKey, key_file};
-use super::next::{NextStep, SETUP_COMPUTER, Stage};
+use super::holders::{HolderMarker, LocalKey, MARKER_FILE, key_file};
+use super::next_step::{NextStep, SETUP_COMPUTER, Stage};
 use super::{Setup, manifest};
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{Outcome, Output};
 
 /// Makes her keys, or signs if the folder has a manifest.
 pub(super) fn run_holder_step(options: &Setup, output: Output, dir: &Folder) -> Outcome<NextStep> {
-    let label: Label = dir.read_toml(LABEL_FILE)?;
-    let Holder { name, id, .. } = &label.holder;
-    let (stage, file, text, state) = if dir.has(manifest::CEREMONY) {
-        let key = PresentKey {
+    let marker: HolderMarker = dir.read_toml(MARKER_FILE)?;
+    let Holder { name, id, .. } = &marker.holder;
+    let (stage, file, text, state) = if dir.has(manifest::CEREMONY_DIR) {
+        let key = LocalKey {
             file: dir.path(&key_file(Role::Authority)),
             passphrase_files: options.expect_passphrase(output, id)?.files,
         };
-        manifest::sign(options, output, dir, &label.holder, key)?;
-        let signatures = manifest::signatures(dir, &label.holder)?;
+        manifest::sign(options, output, dir, &marker.holder, key)?;
+        let signatures = manifest::signatures(dir, &marker.holder)?;
         let (file, state) = (
             format!("signatures-{id}.txt"),
             vec![format!("{name} has signed.")],
         );
         (Stage::Signatures, file, signatures, state)
     } else {
-        let keys = label.make_keys(options, output, dir)?;
+        let keys = marker.make_keys(options, output, dir)?;
         let lines = keys.iter().map(|(role, key)| format!("key {role} {key}\n"));
         let lines: Vec<String> = lines.collect();
         let ids = keys

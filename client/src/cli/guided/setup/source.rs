@@ -2,10 +2,10 @@
 
 use caucus::{Roster, Rules};
 
-use super::answers::{ANSWERS, Answers};
-use super::questions::{opening, summary};
+use super::answers::{ANSWERS_FILE, Answers};
+use super::questions::{opening_time, summary};
 use super::{Setup, manifest};
-use crate::cli::authority::embargo::{self, Offer, Opening};
+use crate::cli::authority::embargo::{self, EmbargoOffer, OpeningTime};
 use crate::cli::authority::import::Defaults;
 use crate::cli::authority::safeguards;
 use crate::cli::guided::changes;
@@ -20,7 +20,9 @@ const AMEND_HINT: &str = "once the cluster runs, `tally election amend` changes 
 
 impl Setup {
     pub(super) fn resolve_answers(&self, output: Output, folder: &Folder) -> Outcome<Answers> {
-        let previous = folder.has(ANSWERS).then(|| folder.read_toml(ANSWERS));
+        let previous = folder
+            .has(ANSWERS_FILE)
+            .then(|| folder.read_toml(ANSWERS_FILE));
         let previous: Option<Answers> = previous.transpose()?;
         if previous.is_none() {
             files::EmptyFolder::require(folder.root())
@@ -32,13 +34,13 @@ impl Setup {
         }
         let answers = self.answers.answers(output, previous.as_ref())?;
         // The time of the release is read in the election's zone, so it follows the answers.
-        let (opens, zone) = opening(&answers)?;
-        let opening = Opening::new(Some(opens), zone);
+        let (opens, zone) = opening_time(&answers)?;
+        let opening = OpeningTime::new(Some(opens), zone);
         let imported = imported.map(|source| self.with_embargo(source, &opening, folder, output));
         let imported = imported.transpose()?;
         if manifest::is_signed(folder) {
             let signed = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
-            // The source still has the time that `plan_release` replaced.
+            // The source still has the time that `ask_embargo_end` replaced.
             let imported = imported.map(|(roster, rules)| match signed.1.embargo() {
                 Some(time) if embargo::check_time(&rules, opens).is_err() => {
                     (roster, rules.with_first_results(time.clone()))
@@ -48,7 +50,7 @@ impl Setup {
             if previous.as_ref() != Some(&answers)
                 || imported.is_some_and(|imported| imported != signed)
             {
-                return Err(signed_already(folder));
+                return Err(already_signed_failure(folder));
             }
             if roster_and_rules(folder)? != signed {
                 warn(&format!(
@@ -71,19 +73,19 @@ impl Setup {
             self.write_source(folder, &roster, &rules)?;
         }
         if previous.as_ref() != Some(&answers) {
-            folder.write_toml(ANSWERS, &answers)?;
+            folder.write_toml(ANSWERS_FILE, &answers)?;
             output.say(&summary(&answers).lines().join("\n"));
         }
         // The answers are saved by now, so they need not be given again.
-        self.plan_release(output, folder, &answers)?;
+        self.ask_embargo_end(output, folder, &answers)?;
         Ok(answers)
     }
 
     /// Offers an embargo on the first run. Later runs keep it and the safeguards, unless an option says otherwise.
     fn with_embargo(
         &self,
-        (roster, rules, offer): (Roster, Rules, Offer),
-        opening: &Opening,
+        (roster, rules, offer): (Roster, Rules, EmbargoOffer),
+        opening: &OpeningTime,
         folder: &Folder,
         output: Output,
     ) -> Outcome<(Roster, Rules)> {
@@ -94,22 +96,22 @@ impl Setup {
                     .cloned()
                     .and_then(|time| rules.clone().with_first_results(time).with_embargo());
                 let rules = with_earlier_time.unwrap_or(rules);
-                let rules = safeguards::set(rules, old_rules.has_safeguards());
-                (rules, Offer::None)
+                let rules = safeguards::set_enabled(rules, old_rules.has_safeguards());
+                (rules, EmbargoOffer::None)
             }
-            Err(_) => (rules, offer.max(Offer::Optional)),
+            Err(_) => (rules, offer.max(EmbargoOffer::Optional)),
         };
-        let rules = self.list.with_embargo(rules, offer, opening, output)?;
+        let rules = self.import.with_embargo(rules, offer, opening, output)?;
         Ok((roster, rules))
     }
 
     /// Asks for another time if the embargo would end before the election opens, as a rehearsal's does.
-    fn plan_release(&self, output: Output, folder: &Folder, answers: &Answers) -> Outcome<()> {
-        let (opens, zone) = opening(answers)?;
-        let opening = Opening::new(Some(opens), zone);
+    fn ask_embargo_end(&self, output: Output, folder: &Folder, answers: &Answers) -> Outcome<()> {
+        let (opens, zone) = opening_time(answers)?;
+        let opening = OpeningTime::new(Some(opens), zone);
         let mut rules = wrong_file::rules(&folder.path("rules.txt"))?;
         while let Err(failure) = embargo::check_time(&rules, opens) {
-            if self.list.yes || !output.can_ask() {
+            if self.import.yes || !output.can_ask() {
                 return Err(failure);
             }
             opening.say_embargo(output, &rules);
@@ -118,7 +120,7 @@ impl Setup {
             folder.write("rules.txt", rules.to_string())?;
         }
         opening.say_embargo(output, &rules);
-        safeguards::advise(&rules, warn);
+        safeguards::warn_if_absent(&rules, warn);
         Ok(())
     }
 
@@ -127,22 +129,22 @@ impl Setup {
         &self,
         output: Output,
         folder: &Folder,
-    ) -> Outcome<Option<(Roster, Rules, Offer)>> {
+    ) -> Outcome<Option<(Roster, Rules, EmbargoOffer)>> {
         if !self.source.is_dir() {
             let hash = files::hash(&self.source)?;
-            if self.list.is_empty() && folder.read(LIST_HASH_FILE) == Ok(hash) {
+            if self.import.is_empty() && folder.read(LIST_HASH_FILE) == Ok(hash) {
                 return Ok(None);
             }
             let imported = self
-                .list
+                .import
                 .read(&self.source, Defaults::Recommended, output)?;
             imported.say_sheets(output);
-            let offer = Offer::for_night(imported.night);
+            let offer = EmbargoOffer::for_night(imported.night);
             return Ok(Some((imported.roster, imported.rules, offer)));
         }
-        if self.list.changes_precincts() {
+        if self.import.changes_precincts() {
             if manifest::is_signed(folder) {
-                return Err(signed_already(folder));
+                return Err(already_signed_failure(folder));
             }
             return Err(Failure::new(
                 Exit::Usage,
@@ -154,20 +156,20 @@ impl Setup {
             )));
         }
         let source = Folder::at(&self.source);
-        if source.has(ANSWERS) && self.list.is_empty() {
+        if source.has(ANSWERS_FILE) && self.import.is_empty() {
             return Ok(None);
         }
-        let loaded = if source.has("bundle") && !source.has(ANSWERS) {
+        let loaded = if source.has("bundle") && !source.has(ANSWERS_FILE) {
             changes::roster_and_rules(output, &source)
         } else {
             roster_and_rules(&source)
         };
         let (roster, mut rules) =
             loaded.advise("give a list of precincts, or the folder of a rehearsal")?;
-        if self.list.needs_list() {
-            rules = self.list.change_sheet(&rules, &roster, output)?;
+        if self.import.needs_list() {
+            rules = self.import.change_sheet(&rules, &roster, output)?;
         }
-        Ok(Some((roster, rules, Offer::None)))
+        Ok(Some((roster, rules, EmbargoOffer::None)))
     }
 
     /// A source that says the same as last time does not undo corrections that were made in the folder since.
@@ -211,7 +213,7 @@ fn roster_and_rules(folder: &Folder) -> Outcome<(Roster, Rules)> {
     ))
 }
 
-fn signed_already(folder: &Folder) -> Failure {
+fn already_signed_failure(folder: &Folder) -> Failure {
     let what = format!(
         "the election in `{}` is signed with other answers; nothing was changed",
         folder.root().display()

@@ -6,9 +6,9 @@ use receipt::leaf::Role;
 
 use super::SetupRun;
 use super::answers::MIN_SIGNERS;
-use super::holders::{READ_KEY, names};
-use super::machines::address;
-use super::next::{HERE, NextStep, Stage};
+use super::holders::{READ_KEY, join_names};
+use super::machines::api_address;
+use super::next_step::{NextStep, Stage, THIS_COMPUTER};
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::guided::print::{CHAIRS_CARDS, HEADQUARTERS_CARDS};
 use crate::cli::guided::step::Step;
@@ -23,7 +23,7 @@ impl SetupRun<'_> {
         let hosts = self.answers.machines.iter();
         let cluster = Cluster {
             folder: self.folder.clone(),
-            nodes: hosts.map(|host| address(host)).collect(),
+            nodes: hosts.map(|host| api_address(host)).collect(),
             ca: self.folder.path("ca/ca.crt"),
             fingerprint: Fingerprint::of(*election.genesis()),
         };
@@ -38,12 +38,12 @@ impl SetupRun<'_> {
         cluster.write_environment(&self.answers.addresses())?;
         if !self.folder.is_done("pack") {
             self.folder
-                .run_once("pack", "", || self.pack_machines(cluster.fingerprint))?;
-            return Ok(self.wait_for_machines(&cluster, None));
+                .run_once("pack", "", || self.bundle_machines(cluster.fingerprint))?;
+            return Ok(self.missing_machines_step(&cluster, None));
         }
         let view = cluster.wait_for_view(|_| true)?;
         if view.responding().count() < view.nodes.len() {
-            return Ok(self.wait_for_machines(&cluster, Some(&view)));
+            return Ok(self.missing_machines_step(&cluster, Some(&view)));
         }
         let next = self.start_nodes(&cluster, &view)?;
         Ok(next.unwrap_or_else(|| self.manual_next_step(&cluster, &healthy_message(&cluster))))
@@ -56,7 +56,7 @@ impl SetupRun<'_> {
             let init = cluster.step("cluster init");
             let Some(step) = self.with_signers(init, Role::Admin, 1, "to start the cluster")?
             else {
-                let next = self.wait_for_holders("All machines answer.", Role::Admin, 1);
+                let next = self.missing_holders_step("All machines answer.", Role::Admin, 1);
                 return Ok(Some(next));
             };
             step.run(self.output)?;
@@ -81,7 +81,7 @@ impl SetupRun<'_> {
         let purpose = "to sign a card for each line of staff.csv";
         let Some(step) = self.with_signers(step, Role::Registrar, MIN_SIGNERS, purpose)? else {
             let next =
-                self.wait_for_holders(&healthy_message(cluster), Role::Registrar, MIN_SIGNERS);
+                self.missing_holders_step(&healthy_message(cluster), Role::Registrar, MIN_SIGNERS);
             return Ok(Some(next));
         };
         self.folder.run_once("headquarters", "", || {
@@ -100,7 +100,7 @@ impl SetupRun<'_> {
         purpose: &str,
     ) -> Outcome<Option<Step>> {
         for holder in self.holders_of(role) {
-            if let Some(key) = self.present_key(holder, role, purpose)? {
+            if let Some(key) = self.find_local_key(holder, role, purpose)? {
                 step = step
                     .option("--key", key.file)
                     .options("--passphrase-file", key.passphrase_files);
@@ -114,7 +114,7 @@ impl SetupRun<'_> {
     }
 
     /// Without a view, no machine has its folder yet.
-    fn wait_for_machines(&self, cluster: &Cluster, view: Option<&View>) -> NextStep {
+    fn missing_machines_step(&self, cluster: &Cluster, view: Option<&View>) -> NextStep {
         let mut state = vec![format!(
             "The election is signed. Its fingerprint is {}.",
             cluster.fingerprint
@@ -149,18 +149,18 @@ impl SetupRun<'_> {
             state,
             stage: Stage::Machines,
             who: "the administrator, with the machines' passphrase".to_owned(),
-            location: format!("{}, from {HERE}", hosts.join(", ")),
+            location: format!("{}, from {THIS_COMPUTER}", hosts.join(", ")),
             instructions,
         }
     }
 
-    fn wait_for_holders(&self, state: &str, role: Role, count: usize) -> NextStep {
+    fn missing_holders_step(&self, state: &str, role: Role, count: usize) -> NextStep {
         NextStep {
             state: vec![state.to_owned()],
             stage: Stage::Start,
-            who: format!("{count} of {}", names(&self.holders_of(role), ", ")),
-            location: HERE.to_owned(),
-            instructions: self.come_here_instructions().into(),
+            who: format!("{count} of {}", join_names(&self.holders_of(role), ", ")),
+            location: THIS_COMPUTER.to_owned(),
+            instructions: self.in_person_instructions().into(),
         }
     }
 
@@ -191,11 +191,11 @@ impl SetupRun<'_> {
             ]);
         }
         let state = std::iter::once(state.to_owned()).chain(self.secret_reminders());
-        self.before_the_night(cluster, state.collect(), &advice)
+        self.final_step(cluster, state.collect(), &advice)
     }
 
     /// `advice` has whole lines about the machines.
-    pub(super) fn before_the_night(
+    pub(super) fn final_step(
         &self,
         cluster: &Cluster,
         state: Vec<String>,
@@ -213,7 +213,7 @@ impl SetupRun<'_> {
             state,
             stage: Stage::Done,
             who: "the administrator and the party".to_owned(),
-            location: HERE.to_owned(),
+            location: THIS_COMPUTER.to_owned(),
             instructions: lines.map(str::to_owned).collect(),
         }
     }

@@ -3,9 +3,9 @@
 use client_core::shell;
 
 use super::Installer;
+use super::inspection::{Inspection, Server};
 use super::settings::{PACKAGE, Package};
 use super::ssh::SentFile;
-use super::survey::{Server, Survey};
 use crate::cli::administrator::node::own_file_names;
 use crate::cli::guided::setup::answers::MACHINES;
 use crate::cli::guided::setup::holders::READ_KEY;
@@ -15,7 +15,7 @@ const TERMS_URL: &str = "https://letsencrypt.org/repository/";
 
 /// The part of a machine in the monitoring.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum WatchRole {
+enum MonitorRole {
     /// Backups and alerts.
     Backups,
     /// Backups, alerts and the canary.
@@ -24,22 +24,27 @@ enum WatchRole {
 
 impl Installer<'_> {
     /// Prepares every machine that answers. A new machine with a fault is left out.
-    pub(super) fn install(&mut self, survey: &mut Survey, package: &Package) -> Outcome<()> {
-        let is_usable = |it: &Server| it.access.is_some() && (!it.is_new() || it.faults.is_empty());
-        let usable = survey.servers.iter().filter(|it| is_usable(it));
-        let hosts: Vec<&str> = usable.filter(|it| it.is_new()).map(Server::title).collect();
+    pub(super) fn install(
+        &mut self,
+        inspection: &mut Inspection,
+        package: &Package,
+    ) -> Outcome<()> {
+        let is_usable =
+            |it: &Server| it.session.is_some() && (!it.is_new() || it.faults.is_empty());
+        let usable = inspection.servers.iter().filter(|it| is_usable(it));
+        let hosts: Vec<&str> = usable.filter(|it| it.is_new()).map(Server::label).collect();
         let passphrase = (!hosts.is_empty())
-            .then(|| self.confirm(&hosts))
+            .then(|| self.confirm_install(&hosts))
             .transpose()?;
-        for index in 0..survey.servers.len() {
-            let Some(server) = survey.servers.get(index).filter(|it| is_usable(it)) else {
+        for index in 0..inspection.servers.len() {
+            let Some(server) = inspection.servers.get(index).filter(|it| is_usable(it)) else {
                 continue;
             };
             if server.is_new() {
-                let message = format!("installing {}, which takes a few minutes", server.title());
+                let message = format!("installing {}, which takes a few minutes", server.label());
                 self.run.output.say(&message);
             }
-            let mut files = self.common_files(server, survey)?;
+            let mut files = self.common_files(server, inspection)?;
             let is_other_version = server
                 .facts()
                 .is_some_and(|it| it.version != package.version);
@@ -52,27 +57,27 @@ impl Installer<'_> {
                 }
                 files.push(("passphrase".to_owned(), passphrase.clone().into_bytes()));
             }
-            self.prepare(survey, index, &files)?;
+            self.prepare(inspection, index, &files)?;
         }
         Ok(())
     }
 
     /// Starts the alerts, which would have fired while the cluster had not begun.
-    pub(super) fn start_watchers(&mut self, survey: &mut Survey) -> Outcome<()> {
+    pub(super) fn start_monitoring(&mut self, inspection: &mut Inspection) -> Outcome<()> {
         self.run.output.say("adding backups and alerts");
-        for index in 0..survey.servers.len() {
-            if let Some(server) = survey.servers.get(index)
+        for index in 0..inspection.servers.len() {
+            if let Some(server) = inspection.servers.get(index)
                 && self.role_of(server).is_some()
             {
-                let files = self.common_files(server, survey)?;
-                self.prepare(survey, index, &files)?;
+                let files = self.common_files(server, inspection)?;
+                self.prepare(inspection, index, &files)?;
             }
         }
         Ok(())
     }
 
     /// Asks before the first change. Returns the machines' passphrase.
-    fn confirm(&mut self, hosts: &[&str]) -> Outcome<String> {
+    fn confirm_install(&mut self, hosts: &[&str]) -> Outcome<String> {
         let (run, output) = (self.run, self.run.output);
         if !self.has_started() {
             output.say(&format!(
@@ -86,7 +91,7 @@ impl Installer<'_> {
             format!(", and accept the terms of Let's Encrypt ({TERMS_URL})")
         };
         let question = format!("Install Tally on {}{terms}?", hosts.join(", "));
-        if !run.options.list.yes && !output.ask(&question)? {
+        if !run.options.import.yes && !output.ask(&question)? {
             let advice = "without a terminal, installing needs --yes";
             return Err(output.declined("no machine was changed", advice));
         }
@@ -96,23 +101,31 @@ impl Installer<'_> {
     }
 
     /// Before the start a needed machine's failure ends the run. Afterwards the other machines are still served.
-    fn prepare(&mut self, survey: &mut Survey, index: usize, files: &[SentFile]) -> Outcome<()> {
-        let Some(server) = survey.servers.get(index) else {
+    fn prepare(
+        &mut self,
+        inspection: &mut Inspection,
+        index: usize,
+        files: &[SentFile],
+    ) -> Outcome<()> {
+        let Some(server) = inspection.servers.get(index) else {
             return Ok(());
         };
-        let Some(Err(error)) = server.ssh().map(|ssh| ssh.prepare(files)) else {
+        let Some(Err(error)) = server.ssh().map(|ssh| ssh.run_prepare_script(files)) else {
             let parts = [
                 (true, "firewall"),
                 (server.id.is_some(), "node"),
-                (!certificate_names(server, survey).is_empty(), "certificate"),
+                (
+                    !certificate_names(server, inspection).is_empty(),
+                    "certificate",
+                ),
                 (self.role_of(server).is_some(), "backups, alerts"),
-                (self.role_of(server) == Some(WatchRole::Canary), "canary"),
+                (self.role_of(server) == Some(MonitorRole::Canary), "canary"),
             ];
             let parts: Vec<&str> = parts
                 .into_iter()
                 .filter_map(|(is_installed, part)| is_installed.then_some(part))
                 .collect();
-            let message = format!("✓ {}: {}", server.title(), parts.join(", "));
+            let message = format!("✓ {}: {}", server.label(), parts.join(", "));
             self.run.output.say(&message);
             self.hosting.installed.extend(server.id.clone());
             self.hosting.installed.sort();
@@ -120,26 +133,26 @@ impl Installer<'_> {
             return self.save();
         };
         let log = "/var/log/tally-prepare.log on that machine has the whole output";
-        if server.is_needed && !self.has_started() {
-            let what = format!("{} could not be installed", server.title());
+        if server.is_required && !self.has_started() {
+            let what = format!("{} could not be installed", server.label());
             return Err(Failure::new(Exit::Failed, what)
                 .why_each(error.to_string().lines())
                 .advise(log));
         }
-        if let Some(server) = survey.servers.get_mut(index) {
+        if let Some(server) = inspection.servers.get_mut(index) {
             let fault = format!("it could not be prepared; {log}:\n{error}");
             server.faults.push(fault);
         }
         Ok(())
     }
 
-    fn role_of(&self, server: &Server) -> Option<WatchRole> {
+    fn role_of(&self, server: &Server) -> Option<MonitorRole> {
         let mut watchers = self.hosting.watchers.iter();
         let index = watchers.position(|it| *it == server.name.text)?;
         let role = if index == 0 {
-            WatchRole::Canary
+            MonitorRole::Canary
         } else {
-            WatchRole::Backups
+            MonitorRole::Backups
         };
         self.has_started().then_some(role)
     }
@@ -148,13 +161,13 @@ impl Installer<'_> {
         Ok((name.to_owned(), files::read(&self.run.folder.path(path))?))
     }
 
-    fn common_files(&self, server: &Server, survey: &Survey) -> Outcome<Vec<SentFile>> {
+    fn common_files(&self, server: &Server, inspection: &Inspection) -> Outcome<Vec<SentFile>> {
         let (folder, role) = (&self.run.folder, self.role_of(server));
         let bundle = folder.list("bundle");
         let mut names: Vec<String> = bundle.iter().map(|it| format!("bundle/{it}")).collect();
-        names.extend((role == Some(WatchRole::Canary)).then(|| "canary.key".to_owned()));
+        names.extend((role == Some(MonitorRole::Canary)).then(|| "canary.key".to_owned()));
         names.extend((role.is_some() && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
-        let settings = self.settings(server, survey).into_bytes();
+        let settings = self.settings(server, inspection).into_bytes();
         let settings = ("settings".to_owned(), settings);
         let files = names.iter().map(|name| self.read_file(name, name));
         files
@@ -163,16 +176,16 @@ impl Installer<'_> {
     }
 
     /// The variables that `prepare-machine` lists.
-    fn settings(&self, server: &Server, survey: &Survey) -> String {
+    fn settings(&self, server: &Server, inspection: &Inspection) -> String {
         let answers = &self.run.answers;
-        let servers = survey.servers.iter();
+        let servers = inspection.servers.iter();
         let hosts: Vec<&str> = servers.map(|it| it.name.text.as_str()).collect();
         let role = self.role_of(server).map_or("", |role| match role {
-            WatchRole::Backups => "backups",
-            WatchRole::Canary => "canary",
+            MonitorRole::Backups => "backups",
+            MonitorRole::Canary => "canary",
         });
         let second_pages = answers.second_pages.clone().unwrap_or_default();
-        let names = certificate_names(server, survey).join(" ");
+        let names = certificate_names(server, inspection).join(" ");
         let variables = [
             ("FINGERPRINT", self.cluster.fingerprint.to_string()),
             ("NODES", self.cluster.nodes.join(",")),
@@ -181,7 +194,7 @@ impl Installer<'_> {
             ("SECOND_PAGES", second_pages),
             ("ID", server.id.clone().unwrap_or_default()),
             ("HOST", server.name.text.clone()),
-            ("NODE_OPTIONS", self.node_options(survey)),
+            ("NODE_OPTIONS", self.node_options(inspection)),
             ("CERTIFICATE_NAMES", names),
             ("WATCH", role.to_owned()),
             ("ALERTS", self.hosting.alerts.clone()),
@@ -191,11 +204,11 @@ impl Installer<'_> {
             .concat()
     }
 
-    fn node_options(&self, survey: &Survey) -> String {
+    fn node_options(&self, inspection: &Inspection) -> String {
         let mut networks = self.hosting.desk_networks.clone();
         if !networks.is_empty() {
             // Any machine may later run the canary, which reads headquarters' queues.
-            let addresses = survey.servers.iter().filter_map(|it| it.name.address());
+            let addresses = inspection.servers.iter().filter_map(|it| it.name.address());
             networks.extend(addresses.map(|it| it.to_string()));
         }
         let zone = format!("--time-zone {}", self.run.answers.time_zone);
@@ -207,13 +220,13 @@ impl Installer<'_> {
 }
 
 /// The names for a machine's certificate. There are none if the certificate is left unchanged.
-fn certificate_names<'s>(server: &'s Server, survey: &'s Survey) -> Vec<&'s str> {
+fn certificate_names<'s>(server: &'s Server, inspection: &'s Inspection) -> Vec<&'s str> {
     // A name that has no answer now may still be this machine's, so its certificate stays.
-    let can_decide_names = server.is_new() || survey.pages.iter().all(|it| !it.ipv4.is_empty());
+    let can_decide_names = server.is_new() || inspection.pages.iter().all(|it| !it.ipv4.is_empty());
     if !can_decide_names || server.id.is_none() {
         return Vec::new();
     }
-    let pages = survey.pages.iter();
+    let pages = inspection.pages.iter();
     let own_pages = pages.filter(|it| it.same_machine(&server.name));
     let names = own_pages.chain([&server.name]);
     names.map(|it| it.text.as_str()).collect()

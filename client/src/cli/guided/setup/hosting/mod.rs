@@ -1,33 +1,33 @@
 //! Installs the machines through `ssh`, and leads to READY. Each run inspects the machines, and completes them.
 //!
 //! ```text
-//! settings ─► survey (names, facts) ─► install ─► start of the cluster ─► readiness
+//! settings ─► inspection (DNS, facts) ─► install ─► start of the cluster ─► readiness
 //! ```
 
-mod facts;
+mod dns;
+mod inspection;
 mod install;
-mod names;
+mod machine_facts;
 mod new_nodes;
 mod readiness;
 mod settings;
 mod ssh;
-mod survey;
 
 use admin::members::view::RespondingNode;
 use health::Comparison;
 use note::b64;
 use receipt::Fingerprint;
 
-use self::names::DnsName;
+use self::dns::DnsName;
+use self::inspection::{Inspection, Inspector, Server};
 pub(super) use self::settings::HostingOptions;
-use self::settings::{HOSTING_FILE, Hosting, Package};
-use self::survey::{Server, Survey, Surveyor};
+use self::settings::{HOSTING_FILE, HostingSettings, Package};
 use super::SetupRun;
 use super::answers::MACHINES;
-use super::machines::host_in_label;
-use super::next::{NextStep, Stage};
+use super::machines::read_host;
+use super::next_step::{NextStep, Stage};
 use super::questions::ask_or_parse;
-use crate::cli::administrator::log_memory::LogMemory;
+use crate::cli::administrator::log_monitor::LogMonitor;
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::on_network;
 use crate::cli::shared::args::system_ca_file;
@@ -39,13 +39,13 @@ const TRUSTED_CA_FILE: &str = "ca/trusted.crt";
 /// A run that installs the machines itself.
 struct Installer<'r> {
     run: &'r SetupRun<'r>,
-    hosting: Hosting,
+    hosting: HostingSettings,
     cluster: Cluster,
 }
 
 impl SetupRun<'_> {
     /// The settings, unless the machines are installed by hand.
-    pub(super) fn hosting(&self) -> Outcome<Option<Hosting>> {
+    pub(super) fn hosting(&self) -> Outcome<Option<HostingSettings>> {
         let options = &self.options.hosting;
         let mut hosting = if self.folder.has(HOSTING_FILE) {
             self.folder.read_toml(HOSTING_FILE)?
@@ -54,7 +54,7 @@ impl SetupRun<'_> {
                 return Ok(None);
             };
             let nodes = self.machines().take(self.answers.machines.len());
-            Hosting::new(user, nodes.map(|it| it.id).collect())
+            HostingSettings::new(user, nodes.map(|it| it.id).collect())
         };
         hosting.update(options)?;
         Ok(Some(hosting))
@@ -80,26 +80,27 @@ impl SetupRun<'_> {
             return Ok(None);
         }
         let should_ask =
-            self.output.can_ask() && !self.options.list.yes && !self.folder.is_done("pack");
+            self.output.can_ask() && !self.options.import.yes && !self.folder.is_done("pack");
         if options.ssh_user.is_some() || !should_ask {
             return Ok(options.ssh_user.clone());
         }
         let question = "Your user on the machines, such as admin (leave empty to install by hand)";
         ask_or_parse(None, question, |input| {
             (!input.is_empty())
-                .then(|| settings::user(input))
+                .then(|| settings::parse_user(input))
                 .transpose()
         })
     }
 
     pub(super) fn install_by_ssh(
         &self,
-        hosting: Hosting,
+        hosting: HostingSettings,
         cluster: Cluster,
         genesis: &merkle::Hash,
     ) -> Outcome<NextStep> {
-        self.folder
-            .run_once("pack", "", || self.pack_machines(Fingerprint::of(*genesis)))?;
+        self.folder.run_once("pack", "", || {
+            self.bundle_machines(Fingerprint::of(*genesis))
+        })?;
         let system_cas = system_ca_file().ok_or_else(|| {
             Failure::new(Exit::Failed, "this computer knows no public authorities")
                 .advise("install the package `ca-certificates`")
@@ -119,7 +120,7 @@ impl SetupRun<'_> {
         match (&installer.options().recover, &installer.options().new_node) {
             (Some(copy), _) => installer.recover(copy),
             (None, Some(host)) => installer.add_node(host),
-            (None, None) => installer.complete_machines(&b64::encode_hash(genesis)),
+            (None, None) => installer.set_up_machines(&b64::encode_hash(genesis)),
         }
     }
 }
@@ -138,10 +139,10 @@ impl<'r> Installer<'r> {
         self.run.folder.is_done("headquarters")
     }
 
-    fn complete_machines(&mut self, full_fingerprint: &str) -> Outcome<NextStep> {
+    fn set_up_machines(&mut self, full_fingerprint: &str) -> Outcome<NextStep> {
         let (run, output) = (self.run, self.run.output);
         if self.has_started() {
-            self.follow_members()?;
+            self.sync_members()?;
             self.compare_log()?;
         } else {
             Stage::Machines.announce(output);
@@ -151,8 +152,8 @@ impl<'r> Installer<'r> {
         let text = format!("{exports}ssh_user={}\n", self.hosting.ssh_user);
         run.folder.write("tally.env", text)?;
         let package = Package::copy_into(self.options().package.as_deref(), &run.folder)?;
-        let mut survey = self.survey(&package, full_fingerprint)?;
-        self.install(&mut survey, &package)?;
+        let mut inspection = self.inspect_machines(&package, full_fingerprint)?;
+        self.install(&mut inspection, &package)?;
         if !self.has_started() {
             let view = self
                 .cluster
@@ -160,11 +161,11 @@ impl<'r> Installer<'r> {
             if let Some(next) = run.start_nodes(&self.cluster, &view)? {
                 return Ok(next);
             }
-            self.start_watchers(&mut survey)?;
+            self.start_monitoring(&mut inspection)?;
         }
         Stage::Done.announce(output);
-        let list = self.check_readiness(&survey)?;
-        let faults = survey.faults(|_| true);
+        let list = self.check_readiness(&inspection)?;
+        let faults = inspection.faults(|_| true);
         let mut state: Vec<String> = faults.iter().map(|it| format!("✗ {it}")).collect();
         state.push(self.compare_log()?);
         state.extend(run.secret_reminders());
@@ -179,26 +180,26 @@ impl<'r> Installer<'r> {
             ),
         };
         let advice = format!("{}.\n{desks}\n", self.alerts_target());
-        Ok(run.before_the_night(&self.cluster, state, &advice))
+        Ok(run.final_step(&self.cluster, state, &advice))
     }
 
     /// Checks all machines. Before the start, any fault ends the run.
-    fn survey(&mut self, package: &Package, fingerprint: &str) -> Outcome<Survey> {
+    fn inspect_machines(&mut self, package: &Package, fingerprint: &str) -> Outcome<Inspection> {
         let output = self.run.output;
         output.say("checking the machines");
         let pages = self.run.answers.page_hosts();
         let pages = pages.iter().map(|host| DnsName::resolve(host)).collect();
-        let surveyor = Surveyor {
+        let inspector = Inspector {
             hosting: &self.hosting,
             package,
             fingerprint,
             output,
         };
-        let mut survey = surveyor.survey(self.servers()?, pages);
+        let mut inspection = inspector.inspect_all(self.servers()?, pages);
         if self.has_started() {
-            self.mark_lost_nodes(&mut survey);
+            self.mark_lost_nodes(&mut inspection);
         } else {
-            let mut faults = survey.faults(|it| it.is_needed);
+            let mut faults = inspection.faults(|it| it.is_required);
             faults.extend(self.run.answers.page_with_port().map(|page| {
                 format!("{page} has a port, and setup opens only 443; install by hand")
             }));
@@ -211,27 +212,27 @@ impl<'r> Installer<'r> {
             }
         }
         let was_installed = |id| self.hosting.installed.contains(id);
-        let is_bare = |it: &Server| it.access.is_none() || it.is_new();
-        if !self.hosting.nodes.iter().any(was_installed) && survey.servers.iter().all(is_bare) {
-            self.hosting.round_trip_ms = self.hosting.round_trip_ms.max(survey.round_trip_ms);
+        let is_bare = |it: &Server| it.session.is_none() || it.is_new();
+        if !self.hosting.nodes.iter().any(was_installed) && inspection.servers.iter().all(is_bare) {
+            self.hosting.round_trip_ms = self.hosting.round_trip_ms.max(inspection.round_trip_ms);
             output.say(&format!(
                 "the slowest round trip between two machines takes {} ms",
                 self.hosting.round_trip_ms
             ));
         }
-        Ok(survey)
+        Ok(inspection)
     }
 
     /// A node that began again with an empty disk would have forgotten what it has signed, so it is not installed.
-    fn mark_lost_nodes(&self, survey: &mut Survey) {
+    fn mark_lost_nodes(&self, inspection: &mut Inspection) {
         const REPLACE_ADVICE: &str = "replace the node, as /usr/share/doc/tally/recovery.md says";
-        for server in survey.servers.iter_mut().filter(|it| it.is_needed) {
+        for server in inspection.servers.iter_mut().filter(|it| it.is_required) {
             let id = server.id.as_ref();
             let was_installed = id.is_some_and(|id| self.hosting.installed.contains(id));
             if was_installed && server.is_new() {
                 let fault = format!("its node's files are gone; {REPLACE_ADVICE}");
                 server.faults.push(fault);
-            } else if was_installed && server.access.is_none() {
+            } else if was_installed && server.session.is_none() {
                 let fault = format!("if it is lost for good, {REPLACE_ADVICE}");
                 server.faults.push(fault);
             }
@@ -242,21 +243,21 @@ impl<'r> Installer<'r> {
     fn servers(&self) -> Outcome<Vec<Server>> {
         let mut servers = Vec::new();
         for id in self.run.folder.list(MACHINES) {
-            if let Some(host) = host_in_label(&self.run.folder, &id)? {
-                let is_needed = self.hosting.nodes.contains(&id);
-                servers.push(Server::new(Some(id), &host, is_needed));
+            if let Some(host) = read_host(&self.run.folder, &id)? {
+                let is_required = self.hosting.nodes.contains(&id);
+                servers.push(Server::new(Some(id), &host, is_required));
             }
         }
         let monitor = self.hosting.monitor.as_ref();
         servers.extend(monitor.map(|host| Server::new(None, host, true)));
-        servers.retain(|it| it.is_needed || !it.name.ipv4.is_empty());
-        servers.sort_by_key(|it| !it.is_needed);
+        servers.retain(|it| it.is_required || !it.name.ipv4.is_empty());
+        servers.sort_by_key(|it| !it.is_required);
         Ok(servers)
     }
 
     fn node_hosts(&self) -> Outcome<Vec<String>> {
         let host = |id: &String| {
-            host_in_label(&self.run.folder, id)?.ok_or_else(|| {
+            read_host(&self.run.folder, id)?.ok_or_else(|| {
                 let what = format!("`{MACHINES}/{id}` is missing in the election's folder");
                 Failure::new(Exit::Usage, what)
                     .advise("put it back; setup reads the node's host name there")
@@ -274,7 +275,7 @@ impl<'r> Installer<'r> {
     }
 
     /// Takes the list of nodes from the cluster, in which a node may have been replaced.
-    fn follow_members(&mut self) -> Outcome<()> {
+    fn sync_members(&mut self) -> Outcome<()> {
         // A node that was just added gets its vote within seconds.
         let is_changing = |leader: RespondingNode<'_>| {
             let mut members = leader.status().members.iter();
@@ -312,7 +313,7 @@ impl<'r> Installer<'r> {
         let comparison = on_network(async {
             let connections = self.cluster.network()?.connect()?;
             let folder = self.run.folder.path("checkpoints");
-            let mut memory = LogMemory::new(folder, connections, self.cluster.fingerprint);
+            let mut memory = LogMonitor::new(folder, connections, self.cluster.fingerprint);
             Ok(Box::pin(memory.check()).await)
         })?;
         match comparison {

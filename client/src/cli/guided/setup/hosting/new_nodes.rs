@@ -8,8 +8,8 @@ use super::Installer;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::setup::answers::MACHINES;
 use crate::cli::guided::setup::machines::{LogKey, Machine};
-use crate::cli::guided::setup::manifest::plan;
-use crate::cli::guided::setup::next::{HERE, NextStep, Stage};
+use crate::cli::guided::setup::manifest::plan_text;
+use crate::cli::guided::setup::next_step::{NextStep, Stage, THIS_COMPUTER};
 use crate::cli::guided::step::Step;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, trust};
 
@@ -22,7 +22,7 @@ const RECOVERY_FOLDER: &str = "recovery";
 impl Installer<'_> {
     pub(super) fn add_node(&mut self, host: &str) -> Outcome<NextStep> {
         let folder = &self.run.folder;
-        self.follow_members()?;
+        self.sync_members()?;
         self.cluster.fetch_bundle(self.run.output)?;
         let first_id = self.hosting.nodes.first().map_or("", String::as_str);
         let log_key = LogKey::read(&folder.path(&format!("{MACHINES}/{first_id}/log.key")))?;
@@ -32,7 +32,8 @@ impl Installer<'_> {
             .run
             .write_machine(&machine, &log_key, &ca, &parse_passphrase(&input)?)?;
         folder.write("machines.txt", self.current_lines()? + &line)?;
-        self.run.pack_machine(&machine, self.cluster.fingerprint)?;
+        self.run
+            .bundle_machine(&machine, self.cluster.fingerprint)?;
         let state = format!(
             "The node {} on {host} has its keys, and its line in machines.txt.",
             machine.id
@@ -80,11 +81,11 @@ impl Installer<'_> {
         // Until here the old nodes' folders are untouched.
         machines
             .iter()
-            .try_for_each(|it| run.pack_machine(it, self.cluster.fingerprint))?;
+            .try_for_each(|it| run.bundle_machine(it, self.cluster.fingerprint))?;
         self.hosting.nodes = machines.iter().map(|it| it.id.clone()).collect();
         self.save()?;
         folder.write("machines.txt", lines)?;
-        folder.write("election.toml", plan(&run.answers, &origin))?;
+        folder.write("election.toml", plan_text(&run.answers, &origin))?;
         let old = folder.list(MACHINES).into_iter();
         old.filter(|id| !self.hosting.nodes.contains(id))
             .try_for_each(|id| self.retire(&id))?;
@@ -146,7 +147,7 @@ fn next_step(state: String, section: &str) -> NextStep {
         state: vec![state],
         stage: Stage::Signatures,
         who: "two key holders".to_owned(),
-        location: HERE.to_owned(),
+        location: THIS_COMPUTER.to_owned(),
         instructions: vec![format!(
             "Go on with \"{section}\" in recovery.md (in /usr/share/doc/tally)."
         )],

@@ -7,11 +7,11 @@ use headquarters::readiness::{Check, Readiness, State, Topic, Verdict};
 use receipt::leaf::Role;
 
 use super::Installer;
+use super::inspection::Inspection;
 use super::settings::NTFY_URL;
 use super::ssh::Ssh;
-use super::survey::Survey;
 use crate::cli::administrator::doctor::{checklist, with_doc_paths};
-use crate::cli::guided::setup::questions::{ask_or_parse, opening};
+use crate::cli::guided::setup::questions::{ask_or_parse, opening_time};
 use crate::cli::guided::step::Step;
 use crate::cli::on_network;
 use crate::cli::shared::{Outcome, warn};
@@ -28,19 +28,19 @@ const BACKUP_SCRIPT: &str = r#"cd /var/lib/tally-backups && name=$(ls tally-*.ta
 if [ -n "$name" ]; then echo "$name" && cat "$name"; fi"#;
 
 /// A machine that sends alerts.
-struct Watcher<'w> {
-    title: &'w str,
+struct MonitorHost<'w> {
+    label: &'w str,
     ssh: &'w Ssh,
 }
 
-impl Watcher<'_> {
+impl MonitorHost<'_> {
     /// Lets a doctor ask this machine. Without a tunnel, its items stay unchecked.
     fn add_tunnels(&self, doctor: Step) -> Step {
         match (self.ssh.tunnel(9090), self.ssh.tunnel(9093)) {
             (Ok(prometheus), Ok(alertmanager)) => doctor
                 .option("--prometheus", prometheus.to_string())
                 .option("--alertmanager", alertmanager.to_string())
-                .option("--alert-sender", self.title),
+                .option("--alert-sender", self.label),
             (Err(error), _) | (_, Err(error)) => {
                 warn(&format!("no tunnel to Prometheus: {error}"));
                 doctor
@@ -50,13 +50,13 @@ impl Watcher<'_> {
 }
 
 impl Installer<'_> {
-    pub(super) fn check_readiness(&mut self, survey: &Survey) -> Outcome<Readiness> {
-        let server_of = |host: &String| survey.servers.iter().find(|it| it.name.text == *host);
+    pub(super) fn check_readiness(&mut self, inspection: &Inspection) -> Outcome<Readiness> {
+        let server_of = |host: &String| inspection.servers.iter().find(|it| it.name.text == *host);
         let watchers = self.hosting.watchers.iter().filter_map(server_of);
-        let watchers: Vec<Watcher<'_>> = watchers
+        let watchers: Vec<MonitorHost<'_>> = watchers
             .filter_map(|it| {
-                Some(Watcher {
-                    title: it.title(),
+                Some(MonitorHost {
+                    label: it.label(),
                     ssh: it.ssh()?,
                 })
             })
@@ -64,8 +64,8 @@ impl Installer<'_> {
         let view = self.cluster.wait_for_view(|_| true)?;
         let leader = view.leader().ok();
         let frozen = leader.map(|it| !it.status().allowed_builds.is_empty());
-        let mut list = self.checklist(&watchers, self.doctor())?;
-        if frozen.is_some() && survey.faults(|it| it.is_needed).is_empty() {
+        let mut list = self.checklist(&watchers, self.doctor_step())?;
+        if frozen.is_some() && inspection.faults(|it| it.is_required).is_empty() {
             list = self.wait_for_services(&watchers, list)?;
             if state_of(&list, Topic::Alerts) == Some(State::NotChecked) {
                 self.test_alerts(&watchers)?;
@@ -73,13 +73,13 @@ impl Installer<'_> {
             if frozen == Some(false) {
                 self.offer_freeze()?;
             }
-            list = self.checklist(&watchers, self.final_doctor()?)?;
+            list = self.checklist(&watchers, self.signed_doctor_step()?)?;
         }
         watchers.iter().try_for_each(|it| self.fetch_backup(it))?;
         Ok(list)
     }
 
-    fn doctor(&self) -> Step {
+    fn doctor_step(&self) -> Step {
         Step::new("doctor --readiness")
             .option("--nodes", self.cluster.nodes.join(","))
             .option("--ca", &self.cluster.ca)
@@ -87,18 +87,21 @@ impl Installer<'_> {
     }
 
     /// Outside headquarters' networks the nodes show their own items only to an administrator.
-    fn final_doctor(&self) -> Outcome<Step> {
+    fn signed_doctor_step(&self) -> Outcome<Step> {
         if self.hosting.desk_networks.is_empty() {
-            return Ok(self.doctor());
+            return Ok(self.doctor_step());
         }
-        let signed_step =
-            self.run
-                .with_signers(self.doctor(), Role::Admin, 1, "to read the nodes' checks")?;
-        Ok(signed_step.unwrap_or_else(|| self.doctor()))
+        let signed_step = self.run.with_signers(
+            self.doctor_step(),
+            Role::Admin,
+            1,
+            "to read the nodes' checks",
+        )?;
+        Ok(signed_step.unwrap_or_else(|| self.doctor_step()))
     }
 
     /// The checklist, in which every watcher must pass. `doctor` asks the first.
-    fn checklist(&self, watchers: &[Watcher<'_>], doctor: Step) -> Outcome<Readiness> {
+    fn checklist(&self, watchers: &[MonitorHost<'_>], doctor: Step) -> Outcome<Readiness> {
         let Some((first_watcher, other_watchers)) = watchers.split_first() else {
             return self.run_doctor(doctor);
         };
@@ -109,7 +112,7 @@ impl Installer<'_> {
         };
         let mut list = self.run_doctor(with_code(first_watcher.add_tunnels(doctor)))?;
         for watcher in other_watchers {
-            let doctor = with_code(watcher.add_tunnels(self.doctor()));
+            let doctor = with_code(watcher.add_tunnels(self.doctor_step()));
             let checks = self.run_doctor(doctor)?.checks.into_iter();
             let is_worse = |it: &Check| {
                 [Topic::Alerts, Topic::Backup].contains(&it.topic)
@@ -129,7 +132,7 @@ impl Installer<'_> {
 
     fn wait_for_services(
         &self,
-        watchers: &[Watcher<'_>],
+        watchers: &[MonitorHost<'_>],
         mut list: Readiness,
     ) -> Outcome<Readiness> {
         let is_starting = |list: &Readiness| {
@@ -145,7 +148,7 @@ impl Installer<'_> {
         }
         while is_starting(&list) && started_at.elapsed() < STARTUP_TIMEOUT {
             std::thread::sleep(POLL_INTERVAL);
-            list = self.checklist(watchers, self.doctor())?;
+            list = self.checklist(watchers, self.doctor_step())?;
         }
         Ok(list)
     }
@@ -159,20 +162,21 @@ impl Installer<'_> {
         }
     }
 
-    fn test_alerts(&mut self, watchers: &[Watcher<'_>]) -> Outcome<()> {
+    fn test_alerts(&mut self, watchers: &[MonitorHost<'_>]) -> Outcome<()> {
         let output = self.run.output;
         let target = self.alerts_target();
         output.say(&format!("{target}. Warn the person on call."));
         let is_wanted = self.options().alert_codes.is_empty()
-            && (self.run.options.list.yes
+            && (self.run.options.import.yes
                 || output.ask_with_default("Send a test alert now?", true)?);
         if !is_wanted {
             return Ok(());
         }
         for watcher in watchers {
-            let list = self.run_doctor(watcher.add_tunnels(self.doctor()).flag("--test-alert"))?;
+            let list =
+                self.run_doctor(watcher.add_tunnels(self.doctor_step()).flag("--test-alert"))?;
             let alerts = list.checks.iter().filter(|it| it.topic == Topic::Alerts);
-            alerts.for_each(|it| output.say(&format!("{}: {}", watcher.title, it.says)));
+            alerts.for_each(|it| output.say(&format!("{}: {}", watcher.label, it.says)));
         }
         if output.can_ask() {
             watchers.iter().try_for_each(|it| self.ask_for_code(it))?;
@@ -180,10 +184,10 @@ impl Installer<'_> {
         Ok(())
     }
 
-    fn ask_for_code(&mut self, watcher: &Watcher<'_>) -> Outcome<()> {
+    fn ask_for_code(&mut self, watcher: &MonitorHost<'_>) -> Outcome<()> {
         let question = format!(
             "The code in the test alert from {}, six digits (leave empty if none came)",
-            watcher.title
+            watcher.label
         );
         let parse = |input: &str| {
             let digits = input.replace([' ', '.'], "");
@@ -193,7 +197,7 @@ impl Installer<'_> {
         while let Some(code) = ask_or_parse(None, &question, parse)? {
             self.hosting.alert_codes.insert(code);
             self.save()?;
-            let list = self.checklist(std::slice::from_ref(watcher), self.doctor())?;
+            let list = self.checklist(std::slice::from_ref(watcher), self.doctor_step())?;
             let mut alerts = list.checks.iter().filter(|it| it.topic == Topic::Alerts);
             match alerts.find(|it| it.state != State::Proven) {
                 Some(check) => warn(&check.says),
@@ -206,8 +210,8 @@ impl Installer<'_> {
     fn offer_freeze(&self) -> Outcome<()> {
         let (run, now) = (self.run, SystemClock::start().unix().get());
         let question = "Freeze the build, so that no update changes the nodes before the night?";
-        let is_due = opening(&run.answers)?.0.get().saturating_sub(now) <= FREEZE_LEAD_SECONDS;
-        if !is_due || !(run.options.list.yes || run.output.ask_with_default(question, true)?) {
+        let is_due = opening_time(&run.answers)?.0.get().saturating_sub(now) <= FREEZE_LEAD_SECONDS;
+        if !is_due || !(run.options.import.yes || run.output.ask_with_default(question, true)?) {
             return Ok(());
         }
         let freeze = self.cluster.step("cluster freeze");
@@ -216,11 +220,11 @@ impl Installer<'_> {
     }
 
     /// The checklist names a machine that has no backup yet.
-    fn fetch_backup(&self, watcher: &Watcher<'_>) -> Outcome<()> {
+    fn fetch_backup(&self, watcher: &MonitorHost<'_>) -> Outcome<()> {
         let answer = watcher.ssh.run(BACKUP_SCRIPT).unwrap_or_else(|error| {
-            let title = watcher.title;
+            let label = watcher.label;
             warn(&format!(
-                "the backup of {title} was not copied to this computer: {error}"
+                "the backup of {label} was not copied to this computer: {error}"
             ));
             Vec::new()
         });

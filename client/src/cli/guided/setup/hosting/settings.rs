@@ -8,7 +8,7 @@ use clap::Args;
 use client_core::random::{Random as _, SystemRandom};
 use serde::{Deserialize, Serialize};
 
-use crate::cli::administrator::node::install::{host, network};
+use crate::cli::administrator::node::install::{parse_host, parse_network};
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, files};
 
@@ -26,7 +26,7 @@ const WATCHER_COUNT: usize = 2;
 #[derive(Debug, Args)]
 pub(in crate::cli::guided::setup) struct HostingOptions {
     /// Install the machines through `ssh`, as this user. She must be allowed to run `sudo` without a password.
-    #[arg(long, value_name = "USER", value_parser = user)]
+    #[arg(long, value_name = "USER", value_parser = parse_user)]
     pub(super) ssh_user: Option<String>,
     /// The Debian package to install, also for an upgrade [default: the newest `tally_*.deb` in the current folder].
     #[arg(long, value_name = "FILE")]
@@ -38,13 +38,13 @@ pub(in crate::cli::guided::setup) struct HostingOptions {
     #[arg(long = "alert-code", value_name = "CODE")]
     pub(super) alert_codes: Vec<u32>,
     /// A network of headquarters, such as 192.0.2.0/24. Repeat it for each [default: /desk opens from everywhere].
-    #[arg(long = "desk-network", value_name = "NETWORK", value_parser = network)]
+    #[arg(long = "desk-network", value_name = "NETWORK", value_parser = parse_network)]
     desk_networks: Vec<String>,
     /// A machine without a node that runs the canary, backups and alerts.
-    #[arg(long, value_name = "HOST", value_parser = host)]
+    #[arg(long, value_name = "HOST", value_parser = parse_host)]
     monitor: Option<String>,
     /// Make the keys of a new node on this machine, if a node is lost and there is no spare.
-    #[arg(long, value_name = "HOST", value_parser = host, conflicts_with = "recover")]
+    #[arg(long, value_name = "HOST", value_parser = parse_host, conflicts_with = "recover")]
     pub(super) new_node: Option<String>,
     /// If most nodes are lost: make new nodes for the same host names, which go on from this unpacked backup.
     #[arg(long, value_name = "DIR")]
@@ -53,7 +53,7 @@ pub(in crate::cli::guided::setup) struct HostingOptions {
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(in crate::cli::guided::setup) struct Hosting {
+pub(in crate::cli::guided::setup) struct HostingSettings {
     pub(super) ssh_user: String,
     pub(super) alerts: String,
     /// All codes that were typed, so that a mistyped one does not replace a good one.
@@ -71,7 +71,7 @@ pub(in crate::cli::guided::setup) struct Hosting {
     pub(super) watchers: Vec<String>,
 }
 
-impl Hosting {
+impl HostingSettings {
     pub(super) fn new(ssh_user: String, nodes: Vec<String>) -> Self {
         let mut topic = merkle::sha256(&SystemRandom.seed()).to_hex();
         topic.truncate(16);
@@ -130,7 +130,7 @@ impl Hosting {
 /// The Debian package that the machines get.
 pub(super) struct Package {
     pub(super) version: String,
-    pub(super) processor: String,
+    pub(super) architecture: String,
 }
 
 impl Package {
@@ -165,9 +165,9 @@ impl Package {
         let result = result.or_fail(Exit::Failed, what)?;
         let stdout = String::from_utf8_lossy(&result.stdout);
         match stdout.split(' ').collect::<Vec<_>>()[..] {
-            ["tally", version, processor] => Ok(Self {
+            ["tally", version, architecture] => Ok(Self {
                 version: version.to_owned(),
-                processor: processor.to_owned(),
+                architecture: architecture.to_owned(),
             }),
             _ => Err(Failure::new(Exit::Usage, message)
                 .why_each(String::from_utf8_lossy(&result.stderr).lines())),
@@ -175,7 +175,7 @@ impl Package {
     }
 }
 
-pub(super) fn user(text: &str) -> Result<String, String> {
+pub(super) fn parse_user(text: &str) -> Result<String, String> {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
     let is_name = !text.is_empty() && !text.starts_with('-') && text.chars().all(is_plain);
     is_name
@@ -198,7 +198,7 @@ mod tests {
 
     #[test]
     fn choose_watchers_keeps_those_that_remain() {
-        let mut hosting = Hosting::default();
+        let mut hosting = HostingSettings::default();
         for (monitor, hosts, expected) in [
             (None, ["n1", "n2", "n3"], ["n3", "n2"]),
             (None, ["n2", "n3", "n4"], ["n3", "n2"]),

@@ -54,7 +54,7 @@ impl Ssh {
     }
 
     /// Copies the files to the machine, and runs `prepare-machine` with them.
-    pub(super) fn prepare(&self, files: &[SentFile]) -> Result<(), SshError> {
+    pub(super) fn run_prepare_script(&self, files: &[SentFile]) -> Result<(), SshError> {
         let mut child = self.start(include_str!("receive.sh"))?;
         if let Some(mut input) = child.stdin.take() {
             let sent = files.iter().try_for_each(|(name, bytes)| {

@@ -3,18 +3,18 @@
 use receipt::leaf::{KeyReference, Scope};
 use receipt::{Election, Leaf};
 
-use super::lost::{LostNote, is_canary};
+use super::lost_notes::{LostNote, is_canary};
 
-/// Whether the lost note `guard` would have stopped `new_note`, which was recorded while it was missing.
-pub(super) fn would_stop(guard: &Leaf, new_note: &LostNote, election: &Election) -> bool {
-    if let Leaf::Revoke(revoke) = guard {
+/// Whether the lost note `lost_act` would have stopped `new_note`, which was recorded while it was missing.
+pub(super) fn would_block(lost_act: &Leaf, new_note: &LostNote, election: &Election) -> bool {
+    if let Leaf::Revoke(revoke) = lost_act {
         let mut signers = new_note.note.signatures().iter();
         return signers.any(|line| KeyReference::of_line(line) == revoke.key);
     }
     let Leaf::Submission(report) = &new_note.leaf else {
         return false;
     };
-    if let Leaf::Hold(hold) = guard {
+    if let Leaf::Hold(hold) = lost_act {
         let county = || election.latest().roster().unit(&report.unit)?.county();
         let is_covered = match &hold.scope {
             Scope::All => true,
@@ -23,12 +23,12 @@ pub(super) fn would_stop(guard: &Leaf, new_note: &LostNote, election: &Election)
         };
         return is_covered && !is_canary(&new_note.leaf, election);
     }
-    let is_correction = guard.unit() == Some(&report.unit) && report.supersedes.is_some();
-    confirms(guard) && is_correction && election.latest().rules().has_safeguards()
+    let is_correction = lost_act.unit() == Some(&report.unit) && report.supersedes.is_some();
+    confirms(lost_act) && is_correction && election.latest().rules().has_safeguards()
 }
 
 /// Whether an act can stop other notes.
-pub(super) const fn is_guard(leaf: &Leaf) -> bool {
+pub(super) const fn can_block(leaf: &Leaf) -> bool {
     matches!(leaf, Leaf::Revoke(_) | Leaf::Hold(_)) || confirms(leaf)
 }
 

@@ -3,7 +3,7 @@
 use super::{Diagnosis, Impact};
 use crate::browser::STALE_SECONDS;
 use crate::health::{Badge, Row, State};
-use crate::snapshot::{Backup, Comparison, Comparisons, ExternalChecks, Snapshot};
+use crate::snapshot::{BackupState, Comparison, Comparisons, ExternalChecks, Snapshot};
 use crate::wording::{counted, duration_text};
 
 /// A canary is overdue after this many seconds more than its usual pause.
@@ -29,7 +29,7 @@ pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) 
             Some(Comparison::Same(sentence)) => Badge::GOOD.row(name, sentence),
             Some(Comparison::Unknown(cause)) => Badge::NOT_CHECKED.row(name, cause),
             Some(Comparison::Differs(sentence)) => {
-                diagnosis.worsen(impact);
+                diagnosis.raise_impact(impact);
                 diagnosis.add(runbook, sentence);
                 State::Failed.badge(label).row(name, "see above")
             }
@@ -52,7 +52,7 @@ pub(super) fn test_report_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) ->
     };
     if failed > 0 {
         if failed >= MAX_FAILED_TESTS {
-            diagnosis.worsen(Impact::TestsFail);
+            diagnosis.raise_impact(Impact::TestsFail);
         }
         let failures = counted(failed, "test report");
         let reports = failures.trim_start_matches("1 ");
@@ -83,10 +83,10 @@ pub(super) fn test_report_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) ->
     Badge::GOOD.row(NAME, message)
 }
 
-pub(super) fn readers_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Row {
+pub(super) fn results_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "What readers see";
     const RUNBOOK: &str = "TallyResultsStale";
-    let site = &external.readers;
+    let site = &external.results_site;
     match &external.results {
         None => Badge::NOT_CHECKED.row(NAME, "no address was given"),
         Some(Ok(age)) if *age <= STALE_SECONDS => {
@@ -110,17 +110,17 @@ pub(super) fn backup_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) -
     const NAME: &str = "Backup";
     let (message, problem) = match external.backup {
         None => return Badge::NOT_CHECKED.row(NAME, "no folder was given"),
-        Some(Backup::Unreadable) => {
+        Some(BackupState::Unreadable) => {
             return Badge::NOT_CHECKED.row(NAME, "its folder cannot be read here");
         }
-        Some(Backup::AgeSeconds(age)) if age <= BACKUP_SECONDS => {
+        Some(BackupState::AgeSeconds(age)) if age <= BACKUP_SECONDS => {
             return Badge::GOOD.row(NAME, format!("{} old", duration_text(age)));
         }
-        Some(Backup::AgeSeconds(age)) => (
+        Some(BackupState::AgeSeconds(age)) => (
             format!("{} old", duration_text(age)),
             format!("the newest backup is {} old", duration_text(age)),
         ),
-        Some(Backup::Missing) => (
+        Some(BackupState::Missing) => (
             "none".to_owned(),
             "the folder of the backups has no backup".to_owned(),
         ),

@@ -15,13 +15,13 @@ const SETTLE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The flag that overrides the check.
 #[derive(Debug, Clone, Copy, Args)]
-pub(crate) struct Guard {
+pub(crate) struct MajorityGuard {
     /// Do it even if the cluster may lose its majority, which stops reporting.
     #[arg(long)]
     pub(super) force: bool,
 }
 
-impl Guard {
+impl MajorityGuard {
     /// Checks the loss of each of these nodes, one at a time; of every voter if none is given. Without a leader it lets
     /// the order pass, which then fails by itself.
     pub(super) async fn check(
@@ -63,7 +63,7 @@ impl Guard {
 }
 
 /// Ends a drain again if the other nodes do not work without this one. That can show only under a new leader.
-pub(super) async fn confirm_drain(
+pub(super) async fn undo_drain_if_unsafe(
     output: Output,
     controls: &Controls<'_>,
     id: &str,

@@ -53,7 +53,7 @@ impl EtcFolder {
     }
 
     /// Fails if the name exists.
-    pub(crate) fn expect_free(&self, name: &str) -> Outcome<()> {
+    pub(crate) fn require_absent(&self, name: &str) -> Outcome<()> {
         let path = self.path(name);
         if !path.exists() {
             return Ok(());
@@ -68,7 +68,7 @@ impl EtcFolder {
 
     /// Adds a folder with all its files, or nothing.
     pub(crate) fn add_folder(&self, name: &str, files: &[NewFile]) -> Outcome<PathBuf> {
-        self.expect_free(name)?;
+        self.require_absent(name)?;
         let path = self.path(name);
         let temporary = self.path(&format!(".{name}.unfinished"));
         let written = self.write_folder(&temporary, files);
@@ -84,7 +84,7 @@ impl EtcFolder {
 
     /// Adds a file.
     pub(crate) fn add(&self, name: &str, bytes: &[u8]) -> Outcome<PathBuf> {
-        self.expect_free(name)?;
+        self.require_absent(name)?;
         let path = self.path(name);
         self.replace(&path, bytes)?;
         Ok(path)

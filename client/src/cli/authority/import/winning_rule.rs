@@ -4,7 +4,7 @@ use clap::Args;
 use dialoguer::Input;
 use lists::import::{Threshold, Winning, other_method, seats_warning};
 
-use super::questions::STOPPED;
+use super::questions::NO_ANSWER_TEXT;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
@@ -47,7 +47,7 @@ impl WinningOptions {
 }
 
 /// Asks what a question needs to pass, unless that was stated. Without a `dialogue` it warns, with this `remedy`.
-pub(super) fn complete(
+pub(super) fn ask_threshold(
     winning: &mut Winning,
     name: &str,
     dialogue: Option<Output>,
@@ -69,7 +69,7 @@ pub(super) fn complete(
         .default("majority".to_owned())
         .validate_with(|input: &String| Threshold::parse(input).map(drop))
         .interact_text()
-        .or_fail(Exit::Interrupted, STOPPED)?;
+        .or_fail(Exit::Interrupted, NO_ANSWER_TEXT)?;
     winning.needs = Threshold::parse(&input).ok();
     Ok(())
 }

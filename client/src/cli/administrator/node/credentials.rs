@@ -7,7 +7,7 @@ use keyfile::{KeyFile, Passphrase};
 use note::{UnixSeconds, VerifierKey};
 use receipt::{Election, NodeId, NodeLine, Version};
 
-use crate::cli::administrator::package_settings::NewFile;
+use crate::cli::administrator::etc_folder::NewFile;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::{self, Passphrases};
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, files};
@@ -34,7 +34,7 @@ pub(crate) fn own_file_names() -> impl Iterator<Item = &'static str> {
 
 /// A node's keys and certificates.
 #[derive(Debug)]
-pub(super) struct Material {
+pub(super) struct Credentials {
     files: Vec<NodeFile>,
     folders: Vec<PathBuf>,
 }
@@ -65,11 +65,11 @@ impl Problems {
     }
 }
 
-impl Material {
+impl Credentials {
     /// Reads the files from the folders; the failure lists all that are missing.
     pub(super) fn find(folders: &[PathBuf], id: &NodeId) -> Outcome<Self> {
         let mut problems = Problems::default();
-        let mut material = Self {
+        let mut credentials = Self {
             files: Vec::new(),
             folders: folders.to_vec(),
         };
@@ -84,7 +84,7 @@ impl Material {
             } else {
                 files::read_text(&path)?
             };
-            material.files.push(NodeFile { name, path, text });
+            credentials.files.push(NodeFile { name, path, text });
         }
         if !problems.0.is_empty() {
             let searched: Vec<String> = folders.iter().map(|it| it.display().to_string()).collect();
@@ -92,7 +92,7 @@ impl Material {
             problems.add(&what, "give other folders with --from DIR");
             problems.fail_if_any(id)?;
         }
-        Ok(material)
+        Ok(credentials)
     }
 
     /// Decrypts the keys of the certificates, which a node reads only in plain form. Returns the passphrase, if one

@@ -28,7 +28,7 @@ pub(super) fn refusals_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Ro
         && answers.unanswered > total
         && diagnosis.impact < Impact::NoReceipts
     {
-        diagnosis.worsen(Impact::SomeUnanswered);
+        diagnosis.raise_impact(Impact::SomeUnanswered);
         let message = format!(
             "in the last minute the nodes could not take a report {}",
             counted(answers.unanswered, "time")
@@ -43,7 +43,7 @@ pub(super) fn refusals_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Ro
     let commonest = answers.refusals.iter().max_by_key(|(_, count)| **count);
     match commonest {
         Some((code, _)) if refused >= MIN_REFUSALS && refused > answers.receipts => {
-            diagnosis.worsen(Impact::Refused);
+            diagnosis.raise_impact(Impact::Refused);
             let problem = format!("{message} were refusals, most with the code \"{code}\"");
             diagnosis.add("TallyReportsRefused", &problem);
             State::Failed.badge("Too many").row(NAME, message)
@@ -65,7 +65,7 @@ pub(super) fn check_stall(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
             "reports are overdue: {missing} are missing, and none has come for at least {}",
             duration_text(activity.stalled_seconds)
         );
-        diagnosis.worsen(Impact::Stalled);
+        diagnosis.raise_impact(Impact::Stalled);
         diagnosis.add("TallyReportsStopped", &message);
     }
 }

@@ -12,7 +12,7 @@ use proto::health::Cause;
 use proto::v1::NodeStatus;
 
 use super::{Diagnosis, Impact};
-use crate::health::{Badge, NodeCard, Row, State};
+use crate::health::{Badge, NodePanel, Row, State};
 use crate::history::History;
 use crate::snapshot::{NodeSnapshot, Snapshot};
 use crate::wording::{counted, duration_text, plain_cause, time};
@@ -41,15 +41,15 @@ const RUNBOOKS: [(Cause, &str); 9] = [
     (Cause::CertificateExpired, "TallyCertificateExpiring"),
 ];
 
-pub(super) fn judge(
+pub(super) fn diagnose(
     snapshot: &Snapshot,
     history: &History,
     diagnosis: &mut Diagnosis,
-) -> Vec<NodeCard> {
+) -> Vec<NodePanel> {
     let (view, outage) = (&snapshot.view, Outage::detect(&snapshot.view));
     let culprit = outage.as_ref().and_then(Outage::node_to_stop);
     if let Some(outage) = &outage {
-        diagnosis.worsen(Impact::NoReceipts);
+        diagnosis.raise_impact(Impact::NoReceipts);
         diagnosis.add_for_node(culprit, outage::RUNBOOK, &outage.to_string());
     }
     for contradiction in health::contradictions(view) {
@@ -58,18 +58,18 @@ pub(super) fn judge(
     if let Some(culprit) = culprit {
         // The other faults of the nodes follow from this one, and their runbooks would lead elsewhere.
         let nodes = snapshot.nodes.iter();
-        return nodes.map(|it| outage_card(it, culprit)).collect();
+        return nodes.map(|it| outage_panel(it, culprit)).collect();
     }
     let mut peer_only = 0;
-    let mut cards = Vec::new();
+    let mut panels = Vec::new();
     for (node, (_, status)) in snapshot.nodes.iter().zip(&view.nodes) {
-        cards.push(match status {
-            Ok(status) => responding_card(node, status, snapshot, history),
+        panels.push(match status {
+            Ok(status) => responding_panel(node, status, snapshot, history),
             Err(_) if works_for_peers(node, snapshot, history) => {
                 peer_only += 1;
-                closed_port_card(node, diagnosis)
+                closed_port_panel(node, diagnosis)
             }
-            Err(failure) => unreachable_card(node, failure, snapshot, history, diagnosis),
+            Err(failure) => unreachable_panel(node, failure, snapshot, history, diagnosis),
         });
     }
     add_node_faults(view, diagnosis);
@@ -77,11 +77,11 @@ pub(super) fn judge(
         diagnosis.add("TallyLinkBroken", &fault);
     }
     add_early_warnings(snapshot, diagnosis);
-    judge_majority(view, peer_only, diagnosis);
-    cards
+    check_majority(view, peer_only, diagnosis);
+    panels
 }
 
-fn outage_card(node: &NodeSnapshot, culprit: &str) -> NodeCard {
+fn outage_panel(node: &NodeSnapshot, culprit: &str) -> NodePanel {
     let (badge, line) = if node.name == culprit {
         let badge = State::Failed.badge("Stop this node");
         (badge, "It leads and gets no work done")
@@ -89,7 +89,7 @@ fn outage_card(node: &NodeSnapshot, culprit: &str) -> NodeCard {
         let badge = State::Warning.badge("Waits");
         (badge, "It gets no receipts from the leader")
     };
-    NodeCard {
+    NodePanel {
         name: node.name.clone(),
         badge,
         lines: vec![line.to_owned()],
@@ -107,7 +107,7 @@ pub(super) fn leader_text(view: &View) -> String {
 }
 
 /// The result of the nodes' own test. A node that fails it is among the problems already.
-pub(super) fn path_row(view: &View) -> Row {
+pub(super) fn self_test_row(view: &View) -> Row {
     const NAME: &str = "Path of a report";
     let nodes_with = |result: bool| {
         // A test may be some seconds old, so it is no proof for a node that has failed since.
@@ -117,7 +117,7 @@ pub(super) fn path_row(view: &View) -> Row {
         names.join(", ")
     };
     let (failed, passed) = (nodes_with(false), nodes_with(true));
-    let untested = health::not_tested(view).join(", ");
+    let untested = health::untested_voters(view).join(", ");
     if !failed.is_empty() {
         State::Failed
             .badge("Fails")
@@ -131,12 +131,12 @@ pub(super) fn path_row(view: &View) -> Row {
     }
 }
 
-fn responding_card(
+fn responding_panel(
     node: &NodeSnapshot,
     status: &NodeStatus,
     snapshot: &Snapshot,
     history: &History,
-) -> NodeCard {
+) -> NodePanel {
     let is_leaderless = health::leaderless(&snapshot.view).is_some();
     let has_fault = health::faults_of(status, is_leaderless).next().is_some();
     let badge = match (status.ready, status.role.as_str()) {
@@ -168,7 +168,7 @@ fn responding_card(
     ];
     let line =
         |parts: [Option<String>; 2]| parts.into_iter().flatten().collect::<Vec<_>>().join(" · ");
-    NodeCard {
+    NodePanel {
         name: node.name.clone(),
         badge,
         lines: [disk, versions].map(line).into(),
@@ -195,25 +195,25 @@ fn works_for_peers(node: &NodeSnapshot, snapshot: &Snapshot, history: &History) 
     })
 }
 
-fn closed_port_card(node: &NodeSnapshot, diagnosis: &mut Diagnosis) -> NodeCard {
+fn closed_port_panel(node: &NodeSnapshot, diagnosis: &mut Diagnosis) -> NodePanel {
     let name = node.name.clone();
     let message =
         format!("{name} runs and works with the other nodes, but its public port does not answer");
     diagnosis.add_for_node(Some(&name), "TallyAddressUnreachable", &message);
-    NodeCard {
+    NodePanel {
         name,
         badge: State::Failed.badge("Port unreachable"),
         lines: vec!["The other nodes reach it, but phones may not".to_owned()],
     }
 }
 
-fn unreachable_card(
+fn unreachable_panel(
     node: &NodeSnapshot,
     failure: &Trouble,
     snapshot: &Snapshot,
     history: &History,
     diagnosis: &mut Diagnosis,
-) -> NodeCard {
+) -> NodePanel {
     let (name, last_answer) = (node.name.clone(), history.last_answers.get(&node.name));
     let silent_seconds = last_answer.map(|it| snapshot.now.saturating_sub(it.unix_seconds));
     let silence = match silent_seconds {
@@ -240,7 +240,7 @@ fn unreachable_card(
     let successor = leader.filter(|_| last_answer.is_some_and(|it| it.was_leader));
     let successor = successor.map(|it| format!("{} leads now", it.status().node));
     let last_heard = last_heard.unwrap_or_else(|| "Not heard since the checks began".to_owned());
-    NodeCard {
+    NodePanel {
         name,
         badge: State::Failed.badge("Not responding"),
         lines: [last_heard].into_iter().chain(successor).collect(),
@@ -262,7 +262,7 @@ fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
                 format!("{node} takes no reports, because an administrator has drained it");
             diagnosis.add_for_node(Some(node), "TallyNodeUnwell", &drained);
         }
-        for fault in health::own_causes(status, is_leaderless) {
+        for fault in health::own_faults(status, is_leaderless) {
             let (check, why) = (fault.name, fault.reason());
             let runbook = RUNBOOKS.iter().find(|(cause, _)| *cause == fault.cause);
             let runbook = runbook.map_or("TallyNodeUnwell", |(_, runbook)| runbook);
@@ -303,7 +303,7 @@ fn add_early_warnings(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
 }
 
 /// `peer_only` nodes do not answer here, but vote and sign.
-fn judge_majority(view: &View, peer_only: usize, diagnosis: &mut Diagnosis) {
+fn check_majority(view: &View, peer_only: usize, diagnosis: &mut Diagnosis) {
     let statuses = || view.statuses();
     let (total, needed) = (view.nodes.len(), view.nodes.len() / 2 + 1);
     let responding = statuses().count();
@@ -312,11 +312,11 @@ fn judge_majority(view: &View, peer_only: usize, diagnosis: &mut Diagnosis) {
         |it: &NodeStatus| it.ready && faults::find(it, &[Cause::ReceiptsPending]).is_some();
     let nodes = |count: usize| counted(count.try_into().unwrap_or(u64::MAX), "node");
     if responding == 0 {
-        diagnosis.worsen(Impact::NoAnswer);
+        diagnosis.raise_impact(Impact::NoAnswer);
         let message = "if the nodes run, the machine that checks them has lost its network";
         diagnosis.add("TallyNoLeader", message);
     } else if !statuses().any(|it| it.ready) {
-        diagnosis.worsen(Impact::NoReceipts);
+        diagnosis.raise_impact(Impact::NoReceipts);
         let (runbook, message) = match health::leaderless(view) {
             Some(_) if responding < needed => (
                 "TallyNoLeader",
@@ -330,7 +330,7 @@ fn judge_majority(view: &View, peer_only: usize, diagnosis: &mut Diagnosis) {
         };
         diagnosis.add(runbook, &message);
     } else if signing < needed || statuses().any(is_waiting) {
-        diagnosis.worsen(Impact::NoReceipts);
+        diagnosis.raise_impact(Impact::NoReceipts);
         let message = "reports are recorded, but too few nodes sign their receipts";
         diagnosis.add("TallyReceiptsPending", message);
     } else {
@@ -338,7 +338,7 @@ fn judge_majority(view: &View, peer_only: usize, diagnosis: &mut Diagnosis) {
         let healthy =
             Voters::of(view).map_or_else(ready, |it| it.healthy.len().min(ready())) + peer_only;
         if healthy <= needed && healthy < total {
-            diagnosis.worsen(Impact::NoMargin);
+            diagnosis.raise_impact(Impact::NoMargin);
             if diagnosis.problems.is_empty() {
                 diagnosis.add("TallyQuorumAtRisk", "a node lags behind the leader");
             }

@@ -37,7 +37,7 @@ pub(super) struct MachineFacts {
 }
 
 /// What a machine must fit.
-pub(super) struct Expected<'e> {
+pub(super) struct Requirements<'e> {
     pub(super) package: &'e Package,
     /// The election's whole fingerprint, as in `node.toml`.
     pub(super) fingerprint: &'e str,
@@ -48,7 +48,7 @@ pub(super) struct Expected<'e> {
 
 impl MachineFacts {
     /// Each fault with its cure.
-    pub(super) fn faults(&self, expected: &Expected<'_>) -> Vec<String> {
+    pub(super) fn faults(&self, expected: &Requirements<'_>) -> Vec<String> {
         let Self {
             system,
             release,
@@ -61,10 +61,10 @@ impl MachineFacts {
                 "it runs {system} {release}; install Debian {OLDEST_DEBIAN} or newer"
             ));
         }
-        if *processor != expected.package.processor {
+        if *processor != expected.package.architecture {
             faults.push(format!(
                 "its processor is {processor}; rent a machine with {}",
-                expected.package.processor
+                expected.package.architecture
             ));
         }
         if !self.has_firewall && self.is_smaller_than(MIN_RESOURCES) {
@@ -119,9 +119,9 @@ mod tests {
     fn faults_names_each_fault_of_a_machine() {
         let package = Package {
             version: "1".to_owned(),
-            processor: "amd64".to_owned(),
+            architecture: "amd64".to_owned(),
         };
-        let expected = Expected {
+        let expected = Requirements {
             package: &package,
             fingerprint: "ours",
             node: Some("n5"),

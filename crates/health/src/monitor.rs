@@ -16,8 +16,8 @@ use crate::history::History;
 use crate::members::Members;
 use crate::server::LatestHealth;
 use crate::site::Site;
-use crate::snapshot::{Backup, Comparisons, ExternalChecks, Snapshot, TestReports};
-use crate::{judge, metrics};
+use crate::snapshot::{BackupState, CanaryState, Comparisons, ExternalChecks, Snapshot};
+use crate::{diagnosis, metrics};
 
 /// The pause between two visits of the addresses. Each costs the machines new connections.
 const PROBE_INTERVAL: Duration = Duration::from_secs(4);
@@ -32,14 +32,14 @@ pub struct Targets {
     /// The first and the second address on the cards.
     pub addresses: [Option<Site>; 2],
     /// The address for readers of the results.
-    pub readers: Option<Site>,
+    pub results_site: Option<Site>,
     /// The folder of the backups.
     pub backups: Option<PathBuf>,
 }
 
 /// Watches one cluster.
 #[derive(Debug)]
-pub struct Observer {
+pub struct Monitor {
     targets: Targets,
     members: Members,
     browser: Browser,
@@ -49,7 +49,7 @@ pub struct Observer {
     comparisons: watch::Sender<Comparisons>,
 }
 
-impl Observer {
+impl Monitor {
     /// Sends nothing yet. It must be called within a tokio runtime.
     pub fn new(targets: Targets) -> Result<Self, Error> {
         Ok(Self {
@@ -74,7 +74,7 @@ impl Observer {
     }
 
     /// Looks every two seconds until it is dropped. `canary` gives the state of this process's own test reports.
-    pub async fn watch(mut self, canary: impl Fn() -> Option<TestReports>) -> Infallible {
+    pub async fn watch(mut self, canary: impl Fn() -> Option<CanaryState>) -> Infallible {
         loop {
             self.poll(canary()).await;
             tokio::time::sleep(Duration::from_secs(2)).await;
@@ -82,7 +82,7 @@ impl Observer {
     }
 
     /// Asks all targets at once. That takes some seconds if one does not answer.
-    pub async fn poll(&mut self, canary: Option<TestReports>) -> Arc<Health> {
+    pub async fn poll(&mut self, canary: Option<CanaryState>) -> Arc<Health> {
         let last_probe = self.external.as_ref();
         let is_due = last_probe.is_none_or(|(at, _)| at.elapsed() >= PROBE_INTERVAL);
         let probing = is_due.then(|| Box::pin(probe_external(&self.browser, &self.targets)));
@@ -92,7 +92,7 @@ impl Observer {
             self.external = Some((Instant::now(), external));
         }
         if view.statuses().any(|it| it.tree_size > 0 && !it.rehearsal) {
-            self.browser.trust_only_as_phones();
+            self.browser.distrust_private_ca();
         }
         let snapshot = Snapshot {
             now: SystemClock::start().unix().get(),
@@ -103,7 +103,7 @@ impl Observer {
             comparisons: self.comparisons.borrow().clone(),
         };
         self.history.add(&snapshot);
-        let health = judge::health(&snapshot, &self.history);
+        let health = diagnosis::evaluate(&snapshot, &self.history);
         self.latest.replace(health, metrics::encode(&snapshot))
     }
 }
@@ -111,23 +111,23 @@ impl Observer {
 async fn probe_external(browser: &Browser, targets: &Targets) -> ExternalChecks {
     let [first, second] = &targets.addresses;
     let probe = |site| OptionFuture::from(Option::as_ref(site).map(|it| browser.probe_address(it)));
-    let readers = targets.readers.as_ref();
-    let results = OptionFuture::from(readers.map(|it| browser.results_age(it)));
-    let certificates = OptionFuture::from(readers.map(|it| browser.certificates_at(it)));
-    let (first, second, results, readers_probe) =
+    let results_site = targets.results_site.as_ref();
+    let results = OptionFuture::from(results_site.map(|it| browser.results_age(it)));
+    let certificates = OptionFuture::from(results_site.map(|it| browser.certificates_at(it)));
+    let (first, second, results, results_probe) =
         futures::join!(probe(first), probe(second), results, certificates);
     ExternalChecks {
         addresses: [first, second],
-        readers: targets.readers.iter().map(Site::to_string).collect(),
-        readers_probe,
+        results_site: targets.results_site.iter().map(Site::to_string).collect(),
+        results_probe,
         results,
         backup: targets.backups.as_deref().map(newest_backup),
     }
 }
 
-fn newest_backup(folder: &Path) -> Backup {
+fn newest_backup(folder: &Path) -> BackupState {
     let Ok(entries) = std::fs::read_dir(folder) else {
-        return Backup::Unreadable;
+        return BackupState::Unreadable;
     };
     let backups = entries
         .flatten()
@@ -136,5 +136,6 @@ fn newest_backup(folder: &Path) -> Backup {
     let mtimes = mtimes.filter_map(|time| time.duration_since(UNIX_EPOCH).ok());
     let now = SystemClock::start().unix().get();
     let ages = mtimes.map(|time| now.abs_diff(time.as_secs()));
-    ages.min().map_or(Backup::Missing, Backup::AgeSeconds)
+    ages.min()
+        .map_or(BackupState::Missing, BackupState::AgeSeconds)
 }

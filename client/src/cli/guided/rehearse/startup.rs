@@ -9,7 +9,11 @@ use crate::cli::shared::{Outcome, Output};
 
 impl Rehearsal {
     /// Does what is left once the nodes were started. Returns the cluster's problems.
-    pub(super) fn begin(&self, output: Output, pages: &CardAddresses) -> Outcome<Vec<String>> {
+    pub(super) fn finish_startup(
+        &self,
+        output: Output,
+        pages: &CardAddresses,
+    ) -> Outcome<Vec<String>> {
         let cluster = self.cluster();
         cluster.write_environment(pages)?;
         output.say("waiting for the nodes");
@@ -20,19 +24,19 @@ impl Rehearsal {
                 .option("--key", self.key_file("admin", 1))
                 .run(output)?;
             cluster.wait_until_healthy()?;
-            staff::activate(output, self)?;
+            staff::activate_cards(output, self)?;
             reset::send_kept_acts(output, self)
         })?;
         self.print(output, pages)?;
         let problems = cluster.wait_until_healthy()?;
         // Only the log knows whether the roster has changed, so every start draws the sheets.
-        let (folder, key, paper) = (&self.folder, self.read_key(), self.saved.paper);
+        let (folder, key, paper) = (&self.folder, self.read_key(), self.settings.paper);
         print::sheets(output, folder, Some(&cluster), key.as_deref(), pages, paper)?;
         Ok(problems)
     }
 
     fn print(&self, output: Output, pages: &CardAddresses) -> Outcome<()> {
-        let (folder, paper) = (&self.folder, self.saved.paper);
+        let (folder, paper) = (&self.folder, self.settings.paper);
         if !folder.has(print::CHAIRS_CARDS) || !folder.has(print::HEADQUARTERS_CARDS) {
             folder.mark_undone("print")?;
         }

@@ -19,7 +19,7 @@ before it freezes; use --yes in scripts.
 
 Example:
   tally cluster freeze --key admin-1.key")]
-pub(crate) struct Freeze {
+pub(crate) struct FreezeBuild {
     /// Freeze without asking, even if voters do not respond.
     #[arg(long, short)]
     yes: bool,
@@ -44,7 +44,7 @@ pub(crate) struct UpgradeCluster {
     options: OrderOptions,
 }
 
-impl Freeze {
+impl FreezeBuild {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let session = self.options.open(output)?;
         let controls = session.controls()?;

@@ -21,7 +21,7 @@ use client_core::clock::{Clock as _, SystemClock, timestamp};
 use client_core::connection::Connections;
 use client_core::disk::{Directory, read_if_any, write_durably};
 use futures::future::join_all;
-use health::{Comparison, Observer};
+use health::{Comparison, Monitor};
 use merkle::{Hash, TreeSize};
 use note::{Checkpoint, SignedCheckpoint, UnixSeconds};
 use receipt::{Election, ElectionKind, Fingerprint};
@@ -34,10 +34,10 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The memory of one election's log.
 #[derive(Debug)]
-pub(crate) struct LogMemory {
+pub(crate) struct LogMonitor {
     folder: PathBuf,
     connections: Connections,
-    pin: Fingerprint,
+    fingerprint: Fingerprint,
     election: Option<Election>,
     record: Record,
     /// What the file has; `None` until it was read.
@@ -69,24 +69,24 @@ pub(super) struct NodeLog {
     incarnation: String,
     pub(super) size: TreeSize,
     root: Option<Hash>,
-    published: Option<SignedCheckpoint>,
+    checkpoint: Option<SignedCheckpoint>,
 }
 
-impl LogMemory {
-    pub(crate) fn new(folder: PathBuf, connections: Connections, pin: Fingerprint) -> Self {
+impl LogMonitor {
+    pub(crate) fn new(folder: PathBuf, connections: Connections, fingerprint: Fingerprint) -> Self {
         Self {
             folder,
             connections,
-            pin,
+            fingerprint,
             election: None,
             record: Record::default(),
             saved: None,
         }
     }
 
-    /// Checks until the runtime ends, for the health page of this observer.
-    pub(crate) fn report_to(self, observer: &Observer) {
-        let comparisons = observer.comparisons();
+    /// Checks until the runtime ends, for the health page of this monitor.
+    pub(crate) fn spawn_for(self, monitor: &Monitor) {
+        let comparisons = monitor.comparisons();
         tokio::spawn(self.watch(move |comparison| {
             comparisons.send_modify(|comparisons| comparisons.log = Some(comparison));
         }));
@@ -137,9 +137,12 @@ impl LogMemory {
         let logs = self.valid_logs().await?;
         let (election, record) = (self.election.as_ref()?, &mut self.record);
         let majority = current_report::majority(&self.connections, election);
-        let mut published: Vec<_> = logs.iter().filter_map(|it| it.published.as_ref()).collect();
-        published.sort_by_key(|it| std::cmp::Reverse(it.checkpoint().size));
-        let newest = *published.get(majority.saturating_sub(1))?;
+        let mut checkpoints: Vec<_> = logs
+            .iter()
+            .filter_map(|it| it.checkpoint.as_ref())
+            .collect();
+        checkpoints.sort_by_key(|it| std::cmp::Reverse(it.checkpoint().size));
+        let newest = *checkpoints.get(majority.saturating_sub(1))?;
         let is_new = |log: &NodeLog| !record.directories.contains(&log.incarnation);
         if election.latest().manifest().kind == ElectionKind::Rehearsal && logs.iter().all(is_new) {
             *record = Record::default();
@@ -194,13 +197,18 @@ impl LogMemory {
             .responding()
             .map(|node| NodeLog::fetch(&self.connections, node));
         let mut logs: Vec<NodeLog> = join_all(logs).await.into_iter().flatten().collect();
-        logs.retain(|log| log.published.is_some());
+        logs.retain(|log| log.checkpoint.is_some());
         let is_valid = |log: &NodeLog, election: Option<&Election>| {
-            let pair = log.published.as_ref().zip(election);
+            let pair = log.checkpoint.as_ref().zip(election);
             pair.is_some_and(|(signed, election)| judge(signed, election).is_ok())
         };
         if !logs.iter().all(|log| is_valid(log, self.election.as_ref())) {
-            self.election = Some(bundle::fetch(&self.connections, self.pin).await.ok()?.1);
+            self.election = Some(
+                bundle::fetch(&self.connections, self.fingerprint)
+                    .await
+                    .ok()?
+                    .1,
+            );
         }
         logs.retain(|log| is_valid(log, self.election.as_ref()));
         Some(logs)
@@ -231,7 +239,7 @@ impl LogMemory {
     }
 
     fn file_name(&self) -> String {
-        format!("checkpoints-{}.json", self.pin.code())
+        format!("checkpoints-{}.json", self.fingerprint.code())
     }
 }
 
@@ -257,7 +265,7 @@ impl NodeLog {
             incarnation: node.status().incarnation.clone(),
             size,
             root,
-            published: SignedCheckpoint::parse(&checkpoint).ok(),
+            checkpoint: SignedCheckpoint::parse(&checkpoint).ok(),
         })
     }
 

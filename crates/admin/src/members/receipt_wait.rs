@@ -2,21 +2,21 @@
 
 use proto::v1::NodeStatus;
 
-use super::sentences;
+use super::legacy_messages;
 use super::view::{self, View};
 
 /// The nodes replace a leader after four seconds, so a longer wait needs a person.
 const LONG_WAIT_SECONDS: u64 = 5;
 
 /// A long wait of a majority.
-pub(super) struct Wait<'v> {
+pub(super) struct ReceiptWait<'v> {
     pub(super) seconds: u64,
     pub(super) leader: Option<&'v str>,
     /// The status of the waiting node with the highest term.
     pub(super) status: &'v NodeStatus,
 }
 
-impl<'v> Wait<'v> {
+impl<'v> ReceiptWait<'v> {
     /// `None` if no reports wait, and if only a minority says that they do.
     pub(super) fn detect(view: &'v View) -> Option<Self> {
         let statuses = || view.statuses();
@@ -52,6 +52,6 @@ pub fn named_leader(view: &View) -> Option<&str> {
 fn waited_seconds(status: &NodeStatus) -> u64 {
     let reported = status.waited_ms.map(|milliseconds| milliseconds / 1_000);
     reported
-        .or_else(|| sentences::waited_seconds(status))
+        .or_else(|| legacy_messages::waited_seconds(status))
         .unwrap_or(0)
 }

@@ -10,7 +10,7 @@ const RUNBOOK: &str = "TallyAddressUnreachable";
 /// The limit of `TallyAddressCertificateExpiring`.
 const MIN_VALID_SECONDS: u64 = 7 * 86_400;
 
-pub(super) fn judge(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Vec<Row> {
+pub(super) fn diagnose(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Vec<Row> {
     let rows = ["first", "second"].into_iter().zip(&external.addresses);
     let rows = rows.map(|(position, address)| {
         let name = format!("Cards' {position} address");
@@ -21,8 +21,8 @@ pub(super) fn judge(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Vec
     });
     let rows = rows.collect();
     let configured = || external.addresses.iter().flatten();
-    if configured().count() > 0 && !configured().any(AddressProbe::opens) {
-        diagnosis.worsen(Impact::NoPage);
+    if configured().count() > 0 && !configured().any(AddressProbe::serves_page) {
+        diagnosis.raise_impact(Impact::NoPage);
     }
     if let [Some(first), Some(second)] = &external.addresses {
         let is_shared =
@@ -56,7 +56,7 @@ pub(super) fn check_expiry(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
 fn row(name: String, position: &str, address: &AddressProbe, diagnosis: &mut Diagnosis) -> Row {
     let subject = format!("the cards' {position} address, {},", address.site);
     if let Err(cause) = &address.machines {
-        diagnosis.worsen(Impact::SomeCannotOpen);
+        diagnosis.raise_impact(Impact::SomeCannotOpen);
         diagnosis.add(RUNBOOK, &format!("{subject} does not open: {cause}"));
         return State::Failed
             .badge("Fix the DNS")
@@ -68,7 +68,7 @@ fn row(name: String, position: &str, address: &AddressProbe, diagnosis: &mut Dia
             up_count += 1;
             continue;
         };
-        diagnosis.worsen(Impact::SomeCannotOpen);
+        diagnosis.raise_impact(Impact::SomeCannotOpen);
         let machine = machine_name(machine);
         let message = format!("{subject} does not open on {machine}: {fault}");
         diagnosis.add(RUNBOOK, &message);

@@ -30,8 +30,8 @@ impl Stage {
     }
 }
 
-pub(super) const HERE: &str = "this computer";
-pub(super) const HERE_OR_THEIR_OWN: &str = "this computer, or their own";
+pub(super) const THIS_COMPUTER: &str = "this computer";
+pub(super) const THIS_OR_OWN_COMPUTER: &str = "this computer, or their own";
 pub(super) const SETUP_COMPUTER: &str = "the computer with the election's folder";
 
 /// The next step.

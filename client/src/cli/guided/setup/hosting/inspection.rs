@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use client_core::clock::{Clock as _, SystemClock};
 
-use super::facts::{Expected, MachineFacts};
-use super::names::{DnsName, PageServer, page_faults};
-use super::settings::{Hosting, Package};
+use super::dns::{DnsName, PageServer, page_faults};
+use super::machine_facts::{MachineFacts, Requirements};
+use super::settings::{HostingSettings, Package};
 use super::ssh::{Prober, Ssh, SshError};
 use crate::cli::administrator::node::settings::SLOWEST_ROUND_TRIP_MS;
 use crate::cli::shared::Output;
@@ -28,35 +28,35 @@ pub(super) struct Server {
     /// Its node; `None` for the machine that only watches.
     pub(super) id: Option<String>,
     /// False for a spare, and for a new node that does not vote yet.
-    pub(super) is_needed: bool,
+    pub(super) is_required: bool,
     pub(super) name: DnsName,
     /// `None` until it has answered.
-    pub(super) access: Option<(Ssh, MachineFacts)>,
+    pub(super) session: Option<(Ssh, MachineFacts)>,
     pub(super) faults: Vec<String>,
 }
 
 impl Server {
-    pub(super) fn new(id: Option<String>, host: &str, is_needed: bool) -> Self {
+    pub(super) fn new(id: Option<String>, host: &str, is_required: bool) -> Self {
         let name = DnsName::resolve(host);
         Self {
             id,
-            is_needed,
+            is_required,
             name,
-            access: None,
+            session: None,
             faults: Vec::new(),
         }
     }
 
-    pub(super) fn title(&self) -> &str {
+    pub(super) fn label(&self) -> &str {
         self.id.as_deref().unwrap_or(&self.name.text)
     }
 
     pub(super) fn ssh(&self) -> Option<&Ssh> {
-        self.access.as_ref().map(|(ssh, _)| ssh)
+        self.session.as_ref().map(|(ssh, _)| ssh)
     }
 
     pub(super) fn facts(&self) -> Option<&MachineFacts> {
-        self.access.as_ref().map(|(_, facts)| facts)
+        self.session.as_ref().map(|(_, facts)| facts)
     }
 
     /// Whether it has answered, and lacks its node or its firewall.
@@ -69,7 +69,7 @@ impl Server {
 }
 
 /// All machines and the names on the cards.
-pub(super) struct Survey {
+pub(super) struct Inspection {
     pub(super) servers: Vec<Server>,
     pub(super) pages: Vec<DnsName>,
     /// The slowest between two machines, as far as one of them is bare.
@@ -77,15 +77,15 @@ pub(super) struct Survey {
 }
 
 /// What a survey needs besides the names.
-pub(super) struct Surveyor<'s> {
-    pub(super) hosting: &'s Hosting,
+pub(super) struct Inspector<'s> {
+    pub(super) hosting: &'s HostingSettings,
     pub(super) package: &'s Package,
     pub(super) fingerprint: &'s str,
     pub(super) output: Output,
 }
 
-impl Surveyor<'_> {
-    pub(super) fn survey(&self, mut servers: Vec<Server>, pages: Vec<DnsName>) -> Survey {
+impl Inspector<'_> {
+    pub(super) fn inspect_all(&self, mut servers: Vec<Server>, pages: Vec<DnsName>) -> Inspection {
         let mut probers: Vec<Option<Prober>> = Vec::new();
         let mut names: Vec<DnsName> = Vec::new();
         for server in &mut servers {
@@ -114,7 +114,7 @@ impl Surveyor<'_> {
                 }
             }
         }
-        Survey {
+        Inspection {
             servers,
             pages,
             round_trip_ms,
@@ -136,7 +136,7 @@ impl Surveyor<'_> {
                 return None;
             }
         };
-        let expected = Expected {
+        let expected = Requirements {
             package: self.package,
             fingerprint: self.fingerprint,
             node: server.id.as_deref(),
@@ -145,21 +145,21 @@ impl Surveyor<'_> {
         server.faults.extend(facts.faults(&expected));
         let ipv6_fault = server.name.ipv6_fault(&facts.ipv6_addresses);
         server.faults.extend(ipv6_fault);
-        server.access = Some((ssh, facts));
+        server.session = Some((ssh, facts));
         Some(prober)
     }
 }
 
-impl Survey {
+impl Inspection {
     /// The faults of the machines that `is_wanted` accepts, and of the names on the cards.
     pub(super) fn faults(&self, is_wanted: impl Fn(&Server) -> bool) -> Vec<String> {
         let servers = self.servers.iter().filter(|it| is_wanted(it));
         let server_faults = servers.flat_map(|it| {
             let faults = it.faults.iter();
-            faults.map(|fault| format!("{}: {fault}", it.title()))
+            faults.map(|fault| format!("{}: {fault}", it.label()))
         });
         let servers = self.servers.iter();
-        let nodes = servers.filter(|it| it.is_needed && it.id.is_some());
+        let nodes = servers.filter(|it| it.is_required && it.id.is_some());
         let nodes = nodes.map(|it| PageServer {
             name: &it.name,
             ipv6_addresses: it.facts().map(|facts| facts.ipv6_addresses.as_slice()),

@@ -1,8 +1,8 @@
 //! Judges a look. The faults of nodes are those that the nodes report themselves. The other limits are those of the
 //! alerts in `ops/prometheus/rules`, so that the page and the pager agree.
 
+mod activity;
 mod addresses;
-mod night;
 mod nodes;
 mod services;
 #[cfg(test)]
@@ -26,7 +26,7 @@ struct Diagnosis {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 enum Impact {
     #[default]
-    Receipts,
+    Unaffected,
     Stalled,
     SomeCannotOpen,
     NoMargin,
@@ -47,21 +47,21 @@ impl Diagnosis {
 
     fn add_for_node(&mut self, node: Option<&str>, runbook: &'static str, message: &str) {
         self.problems.push(Problem {
-            says: wording::sentence(message),
+            message: wording::sentence(message),
             runbook,
             node: node.map(str::to_owned),
         });
     }
 
-    fn worsen(&mut self, impact: Impact) {
+    fn raise_impact(&mut self, impact: Impact) {
         self.impact = self.impact.max(impact);
     }
 
     fn headline(&self, snapshot: &Snapshot) -> (State, &'static str) {
         let (warning, failed) = (State::Warning, State::Failed);
         match self.impact {
-            Impact::Receipts if self.problems.is_empty() => (State::Good, "Chairs get receipts"),
-            Impact::Receipts => (
+            Impact::Unaffected if self.problems.is_empty() => (State::Good, "Chairs get receipts"),
+            Impact::Unaffected => (
                 warning,
                 "Chairs get receipts, but something needs attention",
             ),
@@ -93,24 +93,24 @@ impl Diagnosis {
     }
 }
 
-pub(crate) fn health(snapshot: &Snapshot, history: &History) -> Health {
+pub(crate) fn evaluate(snapshot: &Snapshot, history: &History) -> Health {
     let diagnosis = &mut Diagnosis::default();
     let [log, scripts] = services::comparison_rows(&snapshot.comparisons, diagnosis);
-    let nodes = nodes::judge(snapshot, history, diagnosis);
-    let mut around = addresses::judge(&snapshot.external, diagnosis);
+    let nodes = nodes::diagnose(snapshot, history, diagnosis);
+    let mut services = addresses::diagnose(&snapshot.external, diagnosis);
     addresses::check_expiry(snapshot, diagnosis);
-    around.extend([
+    services.extend([
         scripts,
         log,
-        nodes::path_row(&snapshot.view),
-        night::refusals_row(snapshot, diagnosis),
+        nodes::self_test_row(&snapshot.view),
+        activity::refusals_row(snapshot, diagnosis),
         services::test_report_row(snapshot, diagnosis),
-        services::readers_row(&snapshot.external, diagnosis),
+        services::results_row(&snapshot.external, diagnosis),
         services::backup_row(&snapshot.external, diagnosis),
     ]);
-    around.extend(services::witness_rows(snapshot, diagnosis));
-    night::check_stall(snapshot, diagnosis);
-    let headquarters = night::queue_rows(snapshot, diagnosis);
+    services.extend(services::witness_rows(snapshot, diagnosis));
+    activity::check_stall(snapshot, diagnosis);
+    let headquarters = activity::queue_rows(snapshot, diagnosis);
     let (state, headline) = diagnosis.headline(snapshot);
     let zone = history.zone();
     let time_ago =
@@ -128,7 +128,7 @@ pub(crate) fn health(snapshot: &Snapshot, history: &History) -> Health {
             reported: it.reported,
             precincts: it.precincts,
         }),
-        around,
+        services,
         headquarters,
         charts: ChartData {
             minutes: history.minutes.iter().cloned().collect(),

@@ -8,8 +8,8 @@ use proto::v1::{NodeActivity, NodeStatus};
 
 use super::*;
 use crate::snapshot::{
-    AddressProbe, Backup, Comparison, Comparisons, ExternalChecks, MachineProbe, NodeSnapshot,
-    TestReports,
+    AddressProbe, BackupState, CanaryState, Comparison, Comparisons, ExternalChecks, MachineProbe,
+    NodeSnapshot,
 };
 
 const NOW: u64 = 1_800_000_000;
@@ -73,10 +73,10 @@ fn healthy() -> Snapshot {
                 Some(address("a.example", &[1, 2])),
                 Some(address("b.example", &[3])),
             ],
-            readers: "https://results.example".to_owned(),
-            readers_probe: None,
+            results_site: "https://results.example".to_owned(),
+            results_probe: None,
             results: Some(Ok(2)),
-            backup: Some(Backup::AgeSeconds(300)),
+            backup: Some(BackupState::AgeSeconds(300)),
         },
         canary: None,
         comparisons: Comparisons::default(),
@@ -137,15 +137,15 @@ fn check(fault: impl FnOnce(&mut Snapshot), expected: [&str; 3]) -> Health {
     snapshot.now += 120;
     fault(&mut snapshot);
     history.add(&snapshot);
-    let first = health(&snapshot, &history).to_string();
+    let first = evaluate(&snapshot, &history).to_string();
     assert!(
         !first.contains("runs and works"),
         "the others may not know yet: {first}"
     );
     history.add(&snapshot);
-    let health = health(&snapshot, &history);
+    let health = evaluate(&snapshot, &history);
     let first = health.problems.first();
-    let (runbook, says) = first.map_or(("", ""), |it| (it.runbook, &it.says));
+    let (runbook, says) = first.map_or(("", ""), |it| (it.runbook, &it.message));
     let [headline, own_runbook, part] = expected;
     assert!(health.headline.ends_with(headline), "{health}");
     assert!(runbook == own_runbook && says.contains(part), "{health}");
@@ -282,7 +282,7 @@ fn health_warns_beyond_the_limits_of_the_alerts() {
         [ATTENTION, "TallyResultsStale", "31 seconds"],
     );
     check(
-        |it| it.external.backup = Some(Backup::AgeSeconds(7_200)),
+        |it| it.external.backup = Some(BackupState::AgeSeconds(7_200)),
         [ATTENTION, "TallyBackupStale", "2 hours"],
     );
     let photographs = Some(Queue {
@@ -296,9 +296,9 @@ fn health_warns_beyond_the_limits_of_the_alerts() {
         });
     };
     check(wait, [ATTENTION, "TallyQueueUnattended", "24 minutes"]);
-    let canary = Some(TestReports {
+    let canary = Some(CanaryState {
         failed: 2,
-        ..TestReports::default()
+        ..CanaryState::default()
     });
     check(
         |it| it.canary = canary,
@@ -313,7 +313,7 @@ fn health_names_a_lost_log_before_all_else() {
     snapshot.kill(2);
     snapshot.comparisons.scripts = Some(Comparison::Differs("a script differs".to_owned()));
     snapshot.comparisons.log = Some(Comparison::Differs("it is shorter".to_owned()));
-    let health = health(&snapshot, &History::default());
+    let health = evaluate(&snapshot, &History::default());
     assert_eq!(
         health.headline,
         "The log has lost entries that had receipts"
@@ -325,13 +325,13 @@ fn health_names_a_lost_log_before_all_else() {
 #[test]
 fn health_names_a_certificate_in_its_last_week() {
     let mut snapshot = healthy();
-    assert!(health(&snapshot, &History::default()).problems.is_empty());
+    assert!(evaluate(&snapshot, &History::default()).problems.is_empty());
     let second = snapshot.external.addresses[1].as_mut().unwrap();
     second.machines.as_mut().unwrap()[0].expiry = Some(NOW + 3 * 86_400);
-    let problems = health(&snapshot, &History::default()).problems;
+    let problems = evaluate(&snapshot, &History::default()).problems;
     let expected = "The certificate of https://b.example on n3 (192.0.2.3) expires in 3 days.";
-    assert_eq!(problems[0].says, expected);
-    snapshot.external.readers_probe = snapshot.external.addresses[1].take();
-    let problems = health(&snapshot, &History::default()).problems;
-    assert_eq!(problems[0].says, expected);
+    assert_eq!(problems[0].message, expected);
+    snapshot.external.results_probe = snapshot.external.addresses[1].take();
+    let problems = evaluate(&snapshot, &History::default()).problems;
+    assert_eq!(problems[0].message, expected);
 }

@@ -22,7 +22,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(15);
 /// A step that has no answer after this time is shown as waiting.
 const SLOW_STEP_TIME: Duration = Duration::from_secs(10);
 
-pub(super) struct Watch<'a> {
+pub(super) struct DrillMonitor<'a> {
     pub(super) output: Output,
     pub(super) drill: &'a Drill,
     pub(super) chairs: &'a Chairs<'a>,
@@ -32,7 +32,7 @@ pub(super) struct Watch<'a> {
     pub(super) steps_done: &'a Cell<usize>,
 }
 
-impl Watch<'_> {
+impl DrillMonitor<'_> {
     /// Returns only if the journal cannot be written.
     pub(super) async fn run(&self) -> Outcome<()> {
         let (mut last_poll, mut next_report, mut last_event) =
@@ -47,7 +47,7 @@ impl Watch<'_> {
                 leader,
                 unreachable: unreachable.clone(),
             };
-            if let Some(cue) = self.cue(&unreachable, last_poll..now).await {
+            if let Some(cue) = self.outage_instruction(&unreachable, last_poll..now).await {
                 self.announce(&cue);
             }
             // An unchanged entry saves the drill's clock for the next run.
@@ -62,7 +62,11 @@ impl Watch<'_> {
     }
 
     /// What the drill's leader must do within this time.
-    async fn cue(&self, unreachable: &[String], time: std::ops::Range<Duration>) -> Option<String> {
+    async fn outage_instruction(
+        &self,
+        unreachable: &[String],
+        time: std::ops::Range<Duration>,
+    ) -> Option<String> {
         let saved = &self.drill.saved;
         let (off_time, on_time) = saved.outage.then(|| saved.plan.outage())?;
         if time.contains(&off_time) {

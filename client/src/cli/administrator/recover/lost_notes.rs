@@ -21,7 +21,7 @@ use crate::cli::shared::{Exit, Failure, Outcome, Output};
 // A doc comment here would replace the command's own in `--help`.
 #[derive(Debug, Args)]
 #[group(id = "sources", multiple = true, requires = "out")]
-pub(super) struct Sources {
+pub(super) struct NoteSources {
     /// Receipts, or folders to search for receipts (`*.receipt`, `*.tlog-proof`) and waiting reports (`*.note`).
     #[arg(long, value_name = "PATH", num_args = 1..)]
     receipts: Vec<PathBuf>,
@@ -51,7 +51,7 @@ struct OtherLog<'p> {
     cosigned_at: Option<UnixSeconds>,
 }
 
-impl Sources {
+impl NoteSources {
     /// The notes in order, each once. `current` are the leaves of the log, of which `copy_size` come from the old one.
     pub(super) fn notes(
         &self,

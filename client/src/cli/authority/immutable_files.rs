@@ -9,7 +9,7 @@ use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{Exit, Failure, Outcome};
 
 /// Refuses other hashes of the rules or the roster than the version before has, and names the commands for a change.
-pub(super) fn check(previous: &Manifest, rules: Hash, roster: Hash) -> Outcome<()> {
+pub(super) fn check_unchanged(previous: &Manifest, rules: Hash, roster: Hash) -> Outcome<()> {
     let (file, remedies) = if previous.rules != rules {
         (
             "rules",
@@ -42,7 +42,7 @@ pub(super) fn check(previous: &Manifest, rules: Hash, roster: Hash) -> Outcome<(
     )))
 }
 
-/// As [`check`], for a plan. If its files differ only by the recorded amendments, the signed ones take their place.
+/// As [`check_unchanged`], for a plan. If its files differ only by the recorded amendments, the signed ones take their place.
 pub(super) fn checked_plan(mut plan: Parts, opened: &VerifiedElection) -> Outcome<Parts> {
     let latest = opened.election.latest();
     let text = |hash: &Hash| std::str::from_utf8(opened.bundle.files.get(hash)?).ok();
@@ -58,6 +58,6 @@ pub(super) fn checked_plan(mut plan: Parts, opened: &VerifiedElection) -> Outcom
     }
     let [rules, roster] = [plan.rules.to_string(), plan.roster.to_string()]
         .map(|file| merkle::sha256(file.as_bytes()));
-    check(latest.manifest(), rules, roster)?;
+    check_unchanged(latest.manifest(), rules, roster)?;
     Ok(plan)
 }
