@@ -6,7 +6,7 @@ use clap::Args;
 use note::SignedNote;
 use receipt::Leaf;
 
-use crate::cli::shared::{Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, files};
+use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, files};
 
 /// Activate a successor manifest that was signed before the night; two administrators sign.
 #[derive(Debug, Args)]
@@ -27,7 +27,7 @@ impl Act for Activate {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let not_a_successor = || {
             let what = format!("`{}` is not a successor manifest", self.manifest.display());
-            Failure::new(Exit::Usage, what)
+            Failure::usage(what)
                 .advise("give the note that the authority signed, with its line `successor`")
         };
         let note = SignedNote::parse(&files::read(&self.manifest)?)

@@ -17,7 +17,7 @@ use crate::cli::auditor::log::source::temporary_folder;
 use crate::cli::auditor::log::verify::{VerifiedLog, verify_folder};
 use crate::cli::on_network;
 use crate::cli::shared::args::Trust;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
+use crate::cli::shared::{Failure, Outcome, Output, trust};
 
 /// Save the log in one file; inspect, verify and restore such files.
 #[derive(Debug, Subcommand)]
@@ -149,16 +149,13 @@ pub(super) fn verify_file(file: &Path, trust: &Trust) -> Outcome<(Inventory, Ver
 fn read_backup(file: &Path, keep: Keep<'_>) -> Outcome<Inventory> {
     read(file, keep).map_err(|error| match &error {
         ReadError::Disk(_) => {
-            Failure::new(Exit::Usage, format!("cannot read `{}`", file.display())).because(&error)
+            Failure::usage(format!("cannot read `{}`", file.display())).because(&error)
         }
-        ReadError::Damaged { .. } => Failure::new(
-            Exit::Invalid,
-            format!("`{}` is damaged", file.display()),
-        )
-        .because(&error)
-        .advise(
-            "use another copy of the backup; you can still read the undamaged files with `tar`",
-        ),
+        ReadError::Damaged { .. } => Failure::invalid(format!("`{}` is damaged", file.display()))
+            .because(&error)
+            .advise(
+                "use another copy of the backup; you can still read the undamaged files with `tar`",
+            ),
     })
 }
 
@@ -172,9 +169,7 @@ fn verify_unpacked(
     if let Some(fingerprint) = trust::pin(trust)?
         && !fingerprint.matches(&inventory.genesis)
     {
-        return Err(Failure::new(
-            Exit::Invalid,
-            format!("`{}` belongs to another election", file.display()),
+        return Err(Failure::invalid(format!("`{}` belongs to another election", file.display()),
         )
         .why(format!(
             "its fingerprint is {}, the one given is {fingerprint}",
@@ -197,12 +192,10 @@ fn verify_unpacked(
         && inventory.root == verified.root
         && inventory.level == verified.level;
     if !is_consistent {
-        return Err(Failure::new(
-            Exit::Invalid,
-            format!("the inventory of `{}` is not valid", file.display()),
-        )
-        .why("its log is not the one that the inventory describes")
-        .advise("the inventory was changed; use another copy of the backup"));
+        let what = format!("the inventory of `{}` is not valid", file.display());
+        return Err(Failure::invalid(what)
+            .why("its log is not the one that the inventory describes")
+            .advise("the inventory was changed; use another copy of the backup"));
     }
     Ok(log)
 }

@@ -186,7 +186,7 @@ impl Canary {
 
     fn fingerprint(&self) -> Outcome<Fingerprint> {
         trust::pin(&self.remote.trust)?.ok_or_else(|| {
-            Failure::new(Exit::Usage, "no election to report to")
+            Failure::usage("no election to report to")
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR")
         })
     }
@@ -209,13 +209,10 @@ impl Reporter<'_> {
         if let Some(current) = &current
             && !current.worksheet.is_zero()
         {
-            return Err(Failure::new(
-                Exit::Usage,
-                format!(
-                    "`{}` has a report with people: the canary would replace it",
-                    self.unit.id
-                ),
-            )
+            return Err(Failure::usage(format!(
+                "`{}` has a report with people: the canary would replace it",
+                self.unit.id
+            ))
             .advise("give the key of a unit that exists only for the canary"));
         }
         let header = chair::header(election, &mut SystemRandom, self.clock.unix());
@@ -265,11 +262,9 @@ fn check_test_unit(unit: &Unit, roster: &Roster) -> Outcome<()> {
     if has_no_delegates {
         return Ok(());
     }
-    Err(
-        Failure::new(Exit::Usage, format!("people may meet at `{}`", unit.id))
-            .why("the canary needs a precinct whose county sends no delegates to the state convention")
-            .advise("`docs/ceremony.md` has the two lines for the roster"),
-    )
+    Err(Failure::usage(format!("people may meet at `{}`", unit.id))
+        .why("the canary needs a precinct whose county sends no delegates to the state convention")
+        .advise("`docs/ceremony.md` has the two lines for the roster"))
 }
 
 /// A sheet with zero in every cell.

@@ -36,7 +36,7 @@ impl EtcFolder {
         let (user, group) = (metadata.uid(), metadata.gid());
         if root == Path::new("/") && group == 0 {
             let what = format!("`{path}` belongs to the group root");
-            return Err(Failure::new(Exit::Usage, what)
+            return Err(Failure::usage(what)
                 .why("nodes run as the user tally and could not read their keys")
                 .advise(format!("run `chown root:tally {path}`")));
         }
@@ -61,7 +61,7 @@ impl EtcFolder {
         let from = shell::path(&path);
         let to = shell::path(self.path(&format!("{name}.old")));
         let what = format!("`{}` exists", path.display());
-        Err(Failure::new(Exit::Usage, what).advise(format!(
+        Err(Failure::usage(what).advise(format!(
             "nothing was changed; to set it up again, run `mv {from} {to}` first"
         )))
     }

@@ -95,7 +95,7 @@ impl Keygen {
             .or_else(|| id_number.parse().ok())
             .filter(|ordinal| (1..=receipt::MAX_ORDINAL).contains(ordinal))
             .ok_or_else(|| {
-                Failure::new(Exit::Usage, "the node's ordinal was not given")
+                Failure::usage("the node's ordinal was not given")
                     .advise("give --ordinal NUMBER; no node may have had it before")
             })?;
         let name = self
@@ -147,7 +147,7 @@ impl Keygen {
             return Ok(key);
         }
         let what = format!("`{}` is not the key of `{origin}`", file.display());
-        Err(Failure::new(Exit::Usage, what)
+        Err(Failure::usage(what)
             .why(format!("it is the key of {name}"))
             .advise("give the `log.key` of the first node of this log"))
     }

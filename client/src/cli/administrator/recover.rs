@@ -211,7 +211,7 @@ fn recovering_version(opened: &VerifiedElection) -> Outcome<&receipt::Manifest> 
     manifests
         .find(|manifest| manifest.recovered.is_some())
         .ok_or_else(|| {
-            Failure::new(Exit::Usage, "the bundle has no version that recovers a log").advise(
+            Failure::usage("the bundle has no version that recovers a log").advise(
                 "`tally recover manifest` writes it; let the authority sign it, and put it into the bundle's folder",
             )
         })
@@ -222,9 +222,7 @@ fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> Outcome<()> {
     match &manifest.recovered {
         Some(recovered) if recovered.root != root_of(leaves) => {
             let (signed_size, size) = (recovered.size, leaves.len());
-            Err(Failure::new(
-                Exit::Invalid,
-                "this is not the copy that the authority has signed",
+            Err(Failure::invalid("this is not the copy that the authority has signed",
             )
             .why(format!(
                 "that copy has {signed_size} leaves; this one has {size}, and another root"
@@ -309,7 +307,7 @@ fn read_copy(from: Option<&Path>, opened: &VerifiedElection) -> Outcome<Vec<Vec<
     let mut manifests = opened.bundle.manifests.iter();
     let first = manifests.find(|bundled| bundled.note.text_hash() == *genesis);
     let first = first.ok_or_else(|| {
-        Failure::new(Exit::Usage, "the bundle has no first manifest")
+        Failure::usage("the bundle has no first manifest")
             .advise("`tally election bundle DIR` fetches a complete one")
     })?;
     Ok(vec![first.note.bytes().to_vec()])

@@ -118,7 +118,7 @@ impl AmendElection {
             if contest_rules.has_contests() {
                 let what = format!("the contest of `{input}` was not given");
                 let advice = format!("give --contest with one of {}", contest_ids(rules));
-                return Err(Failure::new(Exit::Usage, what).advise(advice));
+                return Err(Failure::usage(what).advise(advice));
             }
             let mut group = new_group(input, &groups)?;
             if let Some(contest) = contest {
@@ -136,10 +136,8 @@ impl AmendElection {
 /// Finds a contest by its id or name.
 fn find_contest(rules: &Rules, input: &str) -> Outcome<ContestId> {
     if !rules.has_contests() {
-        return Err(
-            Failure::new(Exit::Usage, "this election has one list of candidates")
-                .advise("leave out --contest and --rename-contest; --title changes the title"),
-        );
+        return Err(Failure::usage("this election has one list of candidates")
+            .advise("leave out --contest and --rename-contest; --title changes the title"));
     }
     let choices = rules.parts().filter_map(Rules::contest);
     find_id("contest", input, choices.map(|it| (&it.id, &it.name)))
@@ -189,7 +187,7 @@ fn without_contest<'n>(rules: &Rules, id: &GroupId, name: &'n str) -> &'n str {
 /// An edit with a name as a person has typed it.
 fn new_edit(subject: EditSubject, input: &str) -> Outcome<Edit> {
     let name = text::name(input);
-    let failure = Failure::new(Exit::Usage, format!("{subject} cannot be `{name}`"));
+    let failure = Failure::usage(format!("{subject} cannot be `{name}`"));
     let fault = if matches!(subject, EditSubject::Unit(_) | EditSubject::Title) {
         names::print_fault(&name)
     } else {
@@ -219,17 +217,12 @@ fn find_id<'k, I: Clone + ToString + 'k>(
     }
     match matches.as_slice() {
         [single_id] => Ok(single_id.clone()),
-        [] => Err(
-            Failure::new(Exit::Usage, format!("there is no {what} `{input}`"))
-                .advise("`tally election show --units` lists the ids"),
-        ),
+        [] => Err(Failure::usage(format!("there is no {what} `{input}`"))
+            .advise("`tally election show --units` lists the ids")),
         several => {
             let ids: Vec<String> = several.iter().map(I::to_string).collect();
-            Err(Failure::new(
-                Exit::Usage,
-                format!("more than one {what} is called `{input}`"),
-            )
-            .advise(format!("give one of these ids: {}", ids.join(", "))))
+            let advice = format!("give one of these ids: {}", ids.join(", "));
+            Err(Failure::usage(format!("more than one {what} is called `{input}`")).advise(advice))
         }
     }
 }
@@ -252,7 +245,7 @@ fn new_group(input: &str, groups: &[Group]) -> Outcome<Group> {
     };
     let name = name.to_owned();
     id.map(|id| Group { id, name }).ok_or_else(|| {
-        Failure::new(Exit::Usage, format!("no id can be made for `{input}`")).advise(
+        Failure::usage(format!("no id can be made for `{input}`")).advise(
             "give ID=NAME, with an id of at most 32 letters from a to z, digits and hyphens",
         )
     })
@@ -262,14 +255,14 @@ fn new_group(input: &str, groups: &[Group]) -> Outcome<Group> {
 fn check_list(edits: &[Edit]) -> Outcome<()> {
     if edits.len() > Amend::MAX_EDITS {
         let what = format!("an amendment has at most {} changes", Amend::MAX_EDITS);
-        return Err(Failure::new(Exit::Usage, what).advise("make the others with a second command"));
+        return Err(Failure::usage(what).advise("make the others with a second command"));
     }
     let mut pairs = edits.iter().zip(edits.iter().skip(1));
     match pairs.find(|(edit, next)| edit.subject() == next.subject()) {
-        Some((duplicate, _)) => Err(Failure::new(
-            Exit::Usage,
-            format!("{} is given twice", duplicate.subject()),
-        )
+        Some((duplicate, _)) => Err(Failure::usage(format!(
+            "{} is given twice",
+            duplicate.subject()
+        ))
         .advise("give it once")),
         None => Ok(()),
     }
@@ -278,7 +271,7 @@ fn check_list(edits: &[Edit]) -> Outcome<()> {
 /// Refuses edits that the bundle shows to be impossible. Unlike the nodes, it ignores accents when it compares names.
 fn check_effect(edits: &[Edit], election: &Election) -> Outcome<()> {
     let refusal = |why: String| {
-        Failure::new(Exit::Usage, "this change is not possible")
+        Failure::usage("this change is not possible")
             .why(why)
             .advise("`tally election show` lists the candidates and all earlier changes")
     };

@@ -110,11 +110,10 @@ impl NextVersion {
         let draft = ceremony::draft(&plan, Some(previous), SystemRandom.id(), now)?;
         let differences = ceremony::differences(previous.manifest, &draft.content);
         if differences.is_empty() {
-            return Err(Failure::new(
-                Exit::Usage,
-                "this plan changes nothing of the version in force",
-            )
-            .advise("edit the plan or the files that it names, then run the command again"));
+            return Err(
+                Failure::usage("this plan changes nothing of the version in force")
+                    .advise("edit the plan or the files that it names, then run the command again"),
+            );
         }
         write(output, &draft, &self.out, differences)
     }
@@ -125,11 +124,9 @@ impl MakeChairKeys {
         let roster = wrong_file::roster(&self.roster)?;
         let (chairs, roll_file) = (self.out.join("chairs"), self.out.join("roll.txt"));
         if chairs.exists() || roll_file.exists() {
-            return Err(Failure::new(
-                Exit::Usage,
-                format!("`{}` already contains chairs' keys", self.out.display()),
-            )
-            .advise("give another folder; keys are never overwritten"));
+            let what = format!("`{}` already contains chairs' keys", self.out.display());
+            let advice = "give another folder; keys are never overwritten";
+            return Err(Failure::usage(what).advise(advice));
         }
         let progress = Progress::for_keys(output, &roster);
         let units =
@@ -151,11 +148,8 @@ impl WriteSuccessors {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let (manifest, hash) = read_version(&self.folder)?;
         if manifest.spares.is_empty() {
-            return Err(Failure::new(
-                Exit::Usage,
-                "this version names no spare node, so no node can be replaced",
-            )
-            .advise(
+            let what = "this version names no spare node, so no node can be replaced";
+            return Err(Failure::usage(what).advise(
                 "add `spare` lines to the plan's machines, made with `tally node keygen --spare`",
             ));
         }

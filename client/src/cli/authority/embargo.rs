@@ -10,7 +10,7 @@ use lists::import::Night;
 use note::UnixSeconds;
 
 use crate::cli::shared::time::{self, WrittenTime};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
+use crate::cli::shared::{Failure, Outcome, Output, warn};
 
 const EMBARGO_TERMS: &str = "until two publishers release everything; planned for";
 const DAY_SECONDS: u64 = 24 * 60 * 60;
@@ -89,7 +89,7 @@ impl EmbargoOptions {
         let flag_time = flag_text
             .map(|text| opening.parse_time(text))
             .transpose()
-            .map_err(|why| Failure::new(Exit::Usage, "cannot read --first-results").why(why))?;
+            .map_err(|why| Failure::usage("cannot read --first-results").why(why))?;
         let mut time = flag_time.or_else(|| rules.first_results().cloned());
         if self.embargo && time.is_none() {
             time = match (
@@ -105,7 +105,7 @@ impl EmbargoOptions {
         }
         if self.embargo {
             let what = "an embargo needs the time at which the figures are expected";
-            let no_time = || Failure::new(Exit::Usage, what).advise(TIME_ADVICE);
+            let no_time = || Failure::usage(what).advise(TIME_ADVICE);
             return rules.with_embargo().ok_or_else(no_time);
         }
         Ok(if self.no_embargo {
@@ -135,8 +135,7 @@ impl OpeningTime {
             .with_prompt("When do you plan to release the figures (such as 2028-01-31 9:00 PM)")
             .validate_with(|input: &String| self.parse_time(input).map(drop))
             .interact_text()?;
-        self.parse_time(&input)
-            .map_err(|why| Failure::new(Exit::Usage, why))
+        self.parse_time(&input).map_err(|why| Failure::usage(why))
     }
 
     /// Prints the embargo of these rules with its time in this zone, if they have one.
@@ -193,9 +192,7 @@ pub(super) fn in_words(rules: &Rules) -> Option<String> {
 pub(crate) fn check_time(rules: &Rules, opens: UnixSeconds) -> Outcome<()> {
     match rules.embargo() {
         Some(time) if Moment::of_local(time).is_none_or(|release| release.unix() < opens.get()) => {
-            Err(Failure::new(
-                Exit::Usage,
-                "the embargo is planned to end before the election opens",
+            Err(Failure::usage("the embargo is planned to end before the election opens",
             )
             .why(format!(
                 "the rules have `first-results {time}`, which cannot change once they are signed"

@@ -6,7 +6,7 @@ use merkle::Hash;
 use receipt::Manifest;
 
 use crate::cli::shared::trust::VerifiedElection;
-use crate::cli::shared::{Exit, Failure, Outcome};
+use crate::cli::shared::{Failure, Outcome};
 
 /// Refuses other hashes of the rules or the roster than the version before has, and names the commands for a change.
 pub(super) fn check_unchanged(previous: &Manifest, rules: Hash, roster: Hash) -> Outcome<()> {
@@ -29,9 +29,7 @@ pub(super) fn check_unchanged(previous: &Manifest, rules: Hash, roster: Hash) ->
     } else {
         return Ok(());
     };
-    Err(Failure::new(
-        Exit::Usage,
-        format!("a later version cannot change the {file}"),
+    Err(Failure::usage(format!("a later version cannot change the {file}"),
     )
     .why_each(remedies)
     .why(format!(

@@ -231,7 +231,7 @@ impl ImportOptions {
             .read(file, night, contests, self.yes, output)?;
         if self.ballot.has_canary(defaults) {
             roster = import::with_canary(&roster, night).map_err(|why| {
-                Failure::new(Exit::Usage, "cannot add the canary")
+                Failure::usage("cannot add the canary")
                     .why(why)
                     .advise("give --no-canary")
             })?;
@@ -258,7 +258,7 @@ impl ImportOptions {
         let rules = safeguards::set_enabled(rules, defaults == Defaults::Recommended);
         if rules.has_contests() {
             roster = import::with_canary_sheet(&roster, &rules)
-                .map_err(|why| Failure::new(Exit::Usage, "cannot add the canary").why(why))?;
+                .map_err(|why| Failure::usage("cannot add the canary").why(why))?;
         }
         questions::show_ballot(output, &rules, &roster, defaults == Defaults::Recommended);
         let imported = ImportResult {
@@ -278,7 +278,7 @@ impl ImportOptions {
                     "a night of the kind `{}` elects delegates, and cannot have several contests",
                     night.as_str()
                 );
-                Err(Failure::new(Exit::Usage, what).advise(
+                Err(Failure::usage(what).advise(
                     "give --night vote to count votes, or hold the caucus as an election of its own with --candidates",
                 ))
             }

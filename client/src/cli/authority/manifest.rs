@@ -6,7 +6,7 @@ use merkle::Hash;
 use note::{Limits, SignatureLine, SignedNote};
 use receipt::{Leaf, Manifest};
 
-use crate::cli::shared::{Exit, Failure, Outcome, files};
+use crate::cli::shared::{Failure, Outcome, files};
 
 /// A manifest file: signed, partly signed or unsigned.
 pub(super) struct ManifestFile {
@@ -23,12 +23,8 @@ pub(super) fn read_manifest(file: &Path) -> Outcome<ManifestFile> {
             signatures: note.signatures().to_vec(),
         });
     }
-    let text = String::from_utf8(bytes).map_err(|_| {
-        Failure::new(
-            Exit::Usage,
-            format!("`{}` is not a manifest", file.display()),
-        )
-    })?;
+    let text = String::from_utf8(bytes)
+        .map_err(|_| Failure::usage(format!("`{}` is not a manifest", file.display())))?;
     parse_manifest(&text, file)?;
     Ok(ManifestFile {
         text,
@@ -39,9 +35,7 @@ pub(super) fn read_manifest(file: &Path) -> Outcome<ManifestFile> {
 /// Parses a manifest by the rules that every node applies.
 pub(super) fn parse_manifest(text: &str, file: &Path) -> Outcome<Manifest> {
     let invalid = || {
-        Failure::new(
-            Exit::Invalid,
-            format!("`{}` is not a valid manifest", file.display()),
+        Failure::invalid(format!("`{}` is not a valid manifest", file.display()),
         )
         .advise("nothing was signed; write the text again with `tally election new` or `tally election next`")
     };
@@ -58,16 +52,16 @@ pub(super) fn read_version(folder: &Path) -> Outcome<(Manifest, Hash)> {
     let text = read_manifest(&file)?.text;
     match Leaf::parse_text(&text) {
         Ok(Leaf::Manifest(manifest)) => Ok((*manifest, merkle::sha256(text.as_bytes()))),
-        Ok(_) | Err(_) => Err(Failure::new(
-            Exit::Usage,
-            format!("there is no manifest in `{}`", folder.display()),
-        )),
+        Ok(_) | Err(_) => Err(Failure::usage(format!(
+            "there is no manifest in `{}`",
+            folder.display()
+        ))),
     }
 }
 
 /// The failure when a plan, a roster or a version's files do not make a valid manifest.
 impl From<ceremony::Error> for Failure {
     fn from(error: ceremony::Error) -> Failure {
-        Failure::new(Exit::Usage, "cannot write a manifest from these files").because(&error)
+        Failure::usage("cannot write a manifest from these files").because(&error)
     }
 }

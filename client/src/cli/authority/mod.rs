@@ -219,10 +219,8 @@ impl NewElection {
             (Some(plan), Some(out), _) => return drafts::write_first_version(output, plan, out),
             (_, _, Some(folder)) => folder,
             (_, _, None) => {
-                return Err(
-                    Failure::new(Exit::Usage, "no folder for the election was given")
-                        .advise("give --development DIR, or --plan FILE with --out DIR"),
-                );
+                return Err(Failure::usage("no folder for the election was given")
+                    .advise("give --development DIR, or --plan FILE with --out DIR"));
             }
         };
         let now = SystemClock::start().unix();
@@ -257,7 +255,7 @@ impl NewElection {
 
     fn development_plan(&self, opens: UnixSeconds) -> Outcome<Plan> {
         const SIX_HOURS: u64 = 6 * 60 * 60;
-        let usage_error = |what: &str, why: String| Failure::new(Exit::Usage, what).why(why);
+        let usage_error = |what: &str, why: String| Failure::usage(what).why(why);
         let rules = match &self.rules {
             Some(file) => wrong_file::rules(file)?,
             None if self.releases.is_some() => Rules::iowa_2020_published(),
@@ -314,7 +312,7 @@ impl NewElection {
 
     fn node_plans(&self) -> Outcome<Vec<NodePlan>> {
         let ports_too_high = || {
-            Failure::new(Exit::Usage, "the nodes' ports are too high")
+            Failure::usage("the nodes' ports are too high")
                 .advise("give a lower --base-port, at most 65000")
         };
         if self.listed.is_empty() {
@@ -378,7 +376,7 @@ fn fetch_failure(error: &FetchError) -> Failure {
     match error {
         FetchError::NoAnswer(error) => trust::no_answer("fetch the bundle", error),
         FetchError::Malformed | FetchError::Untrusted(_) => {
-            Failure::new(Exit::Invalid, "the nodes serve another election").because(error)
+            Failure::invalid("the nodes serve another election").because(error)
         }
     }
 }

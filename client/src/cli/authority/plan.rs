@@ -263,7 +263,7 @@ fn content_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
 }
 
 fn invalid_plan(file: &Path, why: &str) -> Failure {
-    Failure::new(Exit::Usage, format!("`{}` cannot be used", file.display()))
+    Failure::usage(format!("`{}` cannot be used", file.display()))
         .why(why)
         .advise("`tally election plan --example` prints a plan with comments")
 }

@@ -82,7 +82,7 @@ impl PromoteRehearsal {
         let opened = trust::open_at(&self.rehearsal.join("bundle"), None)?;
         let rehearsal = &opened.election;
         if rehearsal.kind() == ElectionKind::Live {
-            return Err(Failure::new(Exit::Usage, "this election is live already")
+            return Err(Failure::usage("this election is live already")
                 .advise("give the folder of a rehearsal"));
         }
         let latest = rehearsal.latest();
@@ -95,7 +95,7 @@ impl PromoteRehearsal {
         let reused_names = ceremony::carried_over(rehearsal.versions(), &live);
         if !reused_names.is_empty() {
             let what = "the live election would share names or keys with the rehearsal; nothing was written";
-            let failure = Failure::new(Exit::Usage, what).why_each(reused_names);
+            let failure = Failure::usage(what).why_each(reused_names);
             return Err(failure.advise("give other names with --election and --origin"));
         }
         let written = ceremony::write(&live, &self.out, now)

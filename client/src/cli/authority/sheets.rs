@@ -151,7 +151,7 @@ impl PrintSheets {
         if causes.is_empty() {
             return Ok(());
         }
-        Err(Failure::new(Exit::Usage, "no sheet was printed").why_each(causes).advise(
+        Err(Failure::usage("no sheet was printed").why_each(causes).advise(
             "`tally election show --units` lists the ids; for a precinct that was added later, give --nodes or use --blank 1",
         ))
     }

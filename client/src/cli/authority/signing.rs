@@ -23,9 +23,7 @@ fn check_signed(governing: &Manifest, input: &ManifestFile) -> Outcome<()> {
         let mut keys = governing.keys_of(Role::Authority);
         let key = keys.find(|key| key.claims(line));
         if !key.is_some_and(|key| key.verifies(&input.text, line)) {
-            return Err(Failure::new(
-                Exit::Invalid,
-                format!(
+            return Err(Failure::invalid(format!(
                     "the signature by `{}` is not a valid signature of the authority",
                     line.name
                 ),

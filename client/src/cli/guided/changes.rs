@@ -9,7 +9,7 @@ use receipt::{Leaf, UnverifiedReceipt};
 
 use super::folder::Folder;
 use crate::cli::shared::roster_changes::{added_unit, added_units};
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, trust};
+use crate::cli::shared::{Failure, OrFail, Outcome, Output, files, trust};
 
 /// The amendments, added precincts and new cards in the order of the log, each with its name in the outbox.
 pub(super) fn read_changes(folder: &Folder) -> Outcome<Vec<(String, Leaf)>> {
@@ -58,8 +58,7 @@ pub(super) fn roster_and_rules(output: Output, folder: &Folder) -> Outcome<(Rost
         ));
     }
     let units = roster.units().chain(&added).cloned();
-    let roster = Roster::new(roster.counties().cloned(), units).map_err(|why| {
-        Failure::new(Exit::Usage, "the rehearsal's roster cannot be used").why(why)
-    })?;
+    let roster = Roster::new(roster.counties().cloned(), units)
+        .map_err(|why| Failure::usage("the rehearsal's roster cannot be used").why(why))?;
     Ok((roster, rules.clone()))
 }

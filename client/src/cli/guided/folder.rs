@@ -10,7 +10,7 @@ use client_core::shell;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, files};
+use crate::cli::shared::{Failure, OrFail, Outcome, files};
 
 /// Has a file for each finished step, with the hash of the step's inputs.
 const DONE_FOLDER: &str = ".done";
@@ -55,9 +55,7 @@ impl Folder {
         let folder = File::open(&self.0).or_unreadable(&self.0)?;
         if matches!(folder.try_lock(), Err(TryLockError::WouldBlock)) {
             let what = format!("`tally` is running in `{}` already", self.0.display());
-            return Err(
-                Failure::new(Exit::Usage, what).advise("stop it with Ctrl-C in its terminal first")
-            );
+            return Err(Failure::usage(what).advise("stop it with Ctrl-C in its terminal first"));
         }
         // Some shared and removable disks have no locks.
         Ok(folder)
@@ -146,6 +144,7 @@ impl Folder {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cli::shared::Exit;
 
     #[test]
     fn once_repeats_work_after_a_failure_or_with_other_inputs() {

@@ -95,7 +95,7 @@ impl Step {
     pub(super) fn into_doctor(self) -> Outcome<Doctor> {
         let failure_text = self.failure_text();
         let TallyCommand::Doctor(doctor) = self.parse()? else {
-            return Err(Failure::new(Exit::Usage, failure_text));
+            return Err(Failure::usage(failure_text));
         };
         Ok(doctor)
     }

@@ -73,9 +73,10 @@ impl OrderOptions {
 
 impl OrderSession {
     pub(crate) fn controls(&self) -> Outcome<Controls<'_>> {
-        let key = self.keys.first().ok_or_else(|| {
-            Failure::new(Exit::Usage, "no key to sign with").advise("give --key FILE")
-        })?;
+        let key = self
+            .keys
+            .first()
+            .ok_or_else(|| Failure::usage("no key to sign with").advise("give --key FILE"))?;
         Ok(Controls {
             connections: &self.connections,
             election: &self.election,
@@ -363,10 +364,7 @@ impl RecordVersion {
         if !receipt::Leaf::Manifest(Box::new(version.manifest.clone()))
             .is_of(election.id(), election.genesis())
         {
-            return Err(Failure::new(
-                Exit::Usage,
-                "the version belongs to another election",
-            ));
+            return Err(Failure::usage("the version belongs to another election"));
         }
         let clock = SystemClock::start();
         admin::members::replace::succeed(&connections, &version, &clock).await?;

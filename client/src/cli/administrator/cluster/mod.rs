@@ -21,7 +21,7 @@ use self::members::{NodeOrder, Order, OrderOptions};
 use super::admin_key::AdminKeyFlag;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::trust::PinSource;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, Progress, trust};
+use crate::cli::shared::{Failure, Outcome, Output, Progress, trust};
 
 /// Start a cluster and manage its nodes.
 #[derive(Debug, Subcommand)]
@@ -125,11 +125,9 @@ impl InitCluster {
         self.remote.trust.warn_if_short(output);
         let opened = trust::open_folder(&self.remote.trust)?;
         if opened.pinned == PinSource::FromBundle {
-            return Err(
-                Failure::new(Exit::Usage, "a fingerprint is needed to start a cluster")
-                    .why("without it nothing proves that this is the right bundle")
-                    .advise("give --fingerprint CODE as published, or set TALLY_FINGERPRINT"),
-            );
+            return Err(Failure::usage("a fingerprint is needed to start a cluster")
+                .why("without it nothing proves that this is the right bundle")
+                .advise("give --fingerprint CODE as published, or set TALLY_FINGERPRINT"));
         }
         let connections = self.remote.network.connect()?;
         let key = self.admin_key.open(output)?;

@@ -61,7 +61,7 @@ impl Problems {
             return Ok(());
         }
         let what = format!("cannot set up {id}; nothing was written");
-        Err(Failure::new(Exit::Usage, what).why_each(self.0.drain(..)))
+        Err(Failure::usage(what).why_each(self.0.drain(..)))
     }
 }
 

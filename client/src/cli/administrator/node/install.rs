@@ -16,7 +16,7 @@ use crate::cli::shared::args::Trust;
 use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::Passphrases;
-use crate::cli::shared::{Exit, Failure, Outcome, trust};
+use crate::cli::shared::{Failure, Outcome, trust};
 
 /// Set up this machine for a node: its folder below /etc/tally, with settings, keys and certificates.
 #[derive(Debug, Args)]
@@ -92,7 +92,7 @@ impl InstallNode {
         for WitnessAddress { id, .. } in &self.witnesses {
             if !manifest.witnesses.iter().any(|line| line.id == *id) {
                 let what = format!("the manifest has no witness `{id}`");
-                return Err(Failure::new(Exit::Usage, what).advise(
+                return Err(Failure::usage(what).advise(
                     "a witness needs a line in the manifest: `tally election plan --example`",
                 ));
             }

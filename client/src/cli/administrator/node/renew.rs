@@ -9,7 +9,7 @@ use receipt::NodeId;
 
 use super::parse_node_id;
 use crate::cli::administrator::etc_folder::EtcFolder;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets};
+use crate::cli::shared::{Failure, OrFail, Outcome, Output, files, secrets};
 
 /// The names of certificate and key as programs write them, and the table of node.toml with their paths.
 const FILE_PAIRS: [(&str, &str, &str); 3] = [
@@ -59,7 +59,7 @@ impl NodeSettings {
         value.and_then(toml::Value::as_str).ok_or_else(|| {
             let file = self.folder.join("node.toml");
             let what = format!("`{}` has no `{table}.{name}`", file.display());
-            Failure::new(Exit::Usage, what)
+            Failure::usage(what)
         })
     }
 }
@@ -79,7 +79,7 @@ impl RenewCertificates {
                 "there is no certificate with a key in `{}`",
                 self.from.display()
             );
-            return Err(Failure::new(Exit::Usage, what).advise(
+            return Err(Failure::usage(what).advise(
                 "give the folder with fullchain.pem and privkey.pem, or with api.crt and api.key",
             ));
         }
@@ -102,7 +102,7 @@ impl RenewCertificates {
                     "its names must include the host of this node's `advertise`"
                 };
                 let what = format!("`{}` cannot be used", certificate.display());
-                Failure::new(Exit::Usage, what)
+                Failure::usage(what)
                     .because(&error)
                     .advise(format!("{remedy}; nothing was changed"))
             })?;

@@ -8,7 +8,7 @@ use serde_json::json;
 use crate::cli::administrator::etc_folder::EtcFolder;
 use crate::cli::administrator::watch_flags::WatchFlags;
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, files, secrets, trust};
+use crate::cli::shared::{Failure, Outcome, Output, files, secrets, trust};
 
 /// Set up the canary or the backups on this machine, with their settings below /etc/tally.
 #[derive(Debug, Args)]
@@ -58,7 +58,7 @@ impl InstallService {
         etc.require_absent(&env_file)?;
         let ca = self.remote.network.ca_file()?;
         let fingerprint = trust::pin(&self.remote.trust)?.ok_or_else(|| {
-            Failure::new(Exit::Usage, "no fingerprint was given")
+            Failure::usage("no fingerprint was given")
                 .advise("give --fingerprint CODE, as it was published, or --bundle DIR")
         })?;
         self.check_read_key()?;
@@ -101,8 +101,7 @@ impl InstallService {
             }
             Some(_) | None => return Ok(()),
         };
-        Err(Failure::new(Exit::Usage, problem)
-            .advise("give a reader's unencrypted key with --read-key FILE"))
+        Err(Failure::usage(problem).advise("give a reader's unencrypted key with --read-key FILE"))
     }
 }
 

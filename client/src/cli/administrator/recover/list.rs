@@ -16,7 +16,7 @@ use walkdir::WalkDir;
 
 use crate::cli::auditor::log;
 use crate::cli::shared::args::Trust;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, warn};
+use crate::cli::shared::{Failure, OrFail, Outcome, Output, files, warn};
 
 /// Show the size of a copy of the log, and its known missing leaves.
 #[derive(Debug, Args)]
@@ -233,9 +233,7 @@ impl MissingNote {
 fn check_same_prefix(leaves: &[Vec<u8>], other: &[Vec<u8>], folder: &Path) -> Outcome<()> {
     match leaves.iter().zip(other).position(|(one, two)| one != two) {
         None => Ok(()),
-        Some(index) => Err(Failure::new(
-            Exit::Invalid,
-            format!(
+        Some(index) => Err(Failure::invalid(format!(
                 "leaf {index} differs between `{}` and the copy",
                 folder.display()
             ),
@@ -373,9 +371,7 @@ fn check_receipts(leaves: &[Vec<u8>], receipts: &[Receipt]) -> Outcome<()> {
         let position = usize::try_from(index).unwrap_or(usize::MAX);
         let leaf = leaves.get(position);
         if leaf.is_some_and(|leaf| leaf_hash(leaf) != receipt.leaf_hash()) {
-            return Err(Failure::new(
-                Exit::Invalid,
-                format!("leaf {index} of the copy differs from the one that a receipt proves"),
+            return Err(Failure::invalid(format!("leaf {index} of the copy differs from the one that a receipt proves"),
             )
             .why(format!("the receipt's code is {}", receipt.code()))
             .advise(

@@ -16,7 +16,7 @@ use receipt::{Election, Leaf, Receipt};
 use super::list;
 use crate::cli::auditor::log;
 use crate::cli::shared::trust::VerifiedElection;
-use crate::cli::shared::{Exit, Failure, Outcome, Output};
+use crate::cli::shared::{Failure, Outcome, Output};
 
 // A doc comment here would replace the command's own in `--help`.
 #[derive(Debug, Args)]
@@ -140,7 +140,7 @@ impl<'p> OtherLog<'p> {
         let Some(endorsed) = signed.and_then(|it| judge(&it, election).ok()) else {
             let what = format!("`{}` is no cosigned log of this election", folder.display());
             let advice = "`tally log verify --from DIR` names the cause";
-            return Err(Failure::new(Exit::Invalid, what).advise(advice));
+            return Err(Failure::invalid(what).advise(advice));
         };
         let cosigned_at = endorsed.signers.into_iter().map(|(_, time)| time).min();
         Ok(Self {

@@ -117,7 +117,7 @@ impl WriteManifest {
         let mut new_nodes = Vec::new();
         for (addresses, ordinal) in self.node.iter().zip(max_ordinal.saturating_add(1)..) {
             let plan = NodePlan::numbered('r', ordinal, *addresses)
-                .ok_or_else(|| Failure::new(Exit::Usage, "too many nodes for their ids"))?;
+                .ok_or_else(|| Failure::usage("too many nodes for their ids"))?;
             let keys =
                 make_node_of(&log_key, &plan, random).or_fail(Exit::Usage, "cannot make keys")?;
             new_nodes.push((plan, keys));
@@ -215,7 +215,7 @@ fn sign(
             Ok(key.sign(&text))
         })
         .collect::<Outcome<Vec<_>>>()?;
-    let invalid = |error: String| Failure::new(Exit::Usage, "the version is not valid").why(error);
+    let invalid = |error: String| Failure::usage("the version is not valid").why(error);
     let note = SignedNote::assemble(&text, lines).map_err(|error| invalid(error.to_string()))?;
     Leaf::parse(&note).map_err(|error| invalid(error.to_string()))?;
     Ok(note)
@@ -239,12 +239,8 @@ fn read_line(file: &Path) -> Outcome<NodeLine> {
     ordinal
         .and_then(|_| plan::parse_node_line(line))
         .ok_or_else(|| {
-            Failure::new(
-            Exit::Usage,
-            format!("`{}` is not a node's line", file.display()),
-        )
-        .advise(
-            "it is `<ordinal> <id> <log vkey> <cosigner vkey>`, as `tally node keygen` printed it",
-        )
+let what = format!("`{}` is not a node's line", file.display());
+let advice = "it is `<ordinal> <id> <log vkey> <cosigner vkey>`, as `tally node keygen` printed it";
+            Failure::usage(what).advise(advice)
         })
 }

@@ -138,8 +138,7 @@ fn longest_tree(
         tree.push(leaf_hash(entry));
     }
     if tree.root_at(checkpoint.size) != Some(checkpoint.root) {
-        return Err(Failure::new(
-            Exit::Invalid,
+        return Err(Failure::invalid(
             "the receipts' leaves do not have the root that the receipts prove",
         )
         .advise("two receipts contradict each other: keep all of them as evidence"));

@@ -59,9 +59,8 @@ impl ResendLost {
         files::make_folder(&self.out)?;
         let (opened, connections, _) =
             trust::open_for_sending(output, &self.remote, &self.out).await?;
-        let connections = connections.ok_or_else(|| {
-            Failure::new(Exit::Usage, "no nodes were given").advise("give --nodes and --ca")
-        })?;
+        let connections = connections
+            .ok_or_else(|| Failure::usage("no nodes were given").advise("give --nodes and --ca"))?;
         let connections = self.reader.add_to(output, connections)?;
         let log = longest_log(&connections).await;
         let copy_size = copied_leaves(&opened.election);

@@ -4,7 +4,7 @@ use clap::{Args, ValueEnum};
 use lists::import::{Ballot, Night, is_write_ins};
 
 use super::questions;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
+use crate::cli::shared::{Failure, Outcome, Output, warn};
 
 /// What an import chooses where no option decides.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -101,7 +101,7 @@ impl BallotOptions {
             return Ok(());
         };
         let what = format!("a night of the kind `{}` {why}", night.as_str());
-        Err(Failure::new(Exit::Usage, what).advise(advice))
+        Err(Failure::usage(what).advise(advice))
     }
 
     /// The ballot. `dialogue` is where a missing title is asked for.

@@ -6,7 +6,7 @@ use lists::contest_file::ContestFile;
 use lists::import::{Ballot, Contest, DelegateSettings, Night, Sheets, Winning};
 
 use super::{ImportOptions, PrecinctOptions, delegates, questions, safeguards, winning_rule};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
+use crate::cli::shared::{Failure, Outcome, Output, warn};
 
 impl ImportOptions {
     /// Whether an option was given that changes the roster or the kind of night.
@@ -24,11 +24,8 @@ impl ImportOptions {
         output: Output,
     ) -> Outcome<Rules> {
         let (night, ballot) = Night::of(old_rules).ok_or_else(|| {
-            Failure::new(
-                Exit::Usage,
-                "options cannot change this sheet, because the import did not make it",
-            )
-            .advise("leave them out, and edit rules.txt in the new folder before it is signed")
+            Failure::usage("options cannot change this sheet, because the import did not make it")
+                .advise("leave them out, and edit rules.txt in the new folder before it is signed")
         })?;
         self.ballot.check(night)?;
         let ballot = self.ballot.apply_to(ballot);
@@ -94,8 +91,7 @@ impl ImportOptions {
         output: Output,
     ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
         if self.winning.flag_values() != Winning::default() {
-            return Err(Failure::new(
-                Exit::Usage,
+            return Err(Failure::usage(
                 "--seats, --marks and --needs are for an election with one contest",
             )
             .advise("write them into the table of contests, and give it with --contests"));
@@ -129,7 +125,7 @@ impl ImportOptions {
         if self.delegates.flag_values() != DelegateSettings::default() {
             let what = "the options about delegates are for an election with one contest";
             let advice = "write them into the table of contests, as columns of the same names";
-            return Err(Failure::new(Exit::Usage, what).advise(advice));
+            return Err(Failure::usage(what).advise(advice));
         }
         Ok(contests.iter().map(|it| it.delegates.clone()).collect())
     }
@@ -154,7 +150,7 @@ fn retain_contests(sheets: &mut Sheets, contests: &[Contest]) {
 }
 
 fn list_required(why: &str) -> Failure {
-    Failure::new(Exit::Usage, "this change needs the list of precincts")
+    Failure::usage("this change needs the list of precincts")
         .why(why)
         .advise("give the list in place of the folder, and --keep-ids with the folder")
 }

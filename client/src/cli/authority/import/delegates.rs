@@ -43,9 +43,8 @@ pub(super) fn apply(
     settings: &[DelegateSettings],
     old_rules: Option<&Rules>,
 ) -> Outcome<Rules> {
-    let rules = with_settings(rules, roster, settings, old_rules).map_err(|why| {
-        Failure::new(Exit::Usage, "cannot divide the delegates by this rule").why(why)
-    })?;
+    let rules = with_settings(rules, roster, settings, old_rules)
+        .map_err(|why| Failure::usage("cannot divide the delegates by this rule").why(why))?;
     let has_delegates = |rules: &Rules| rules.parts().any(|it| it.delegation().is_some());
     if old_rules.is_some_and(has_delegates) && !has_delegates(&rules) {
         warn(

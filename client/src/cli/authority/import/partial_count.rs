@@ -69,7 +69,7 @@ impl PartialOptions {
         {
             let what = format!("the election has no contest `{name}`");
             let advice = "give a name from the table of contests, or --partial for all";
-            return Err(Failure::new(Exit::Usage, what).advise(advice));
+            return Err(Failure::usage(what).advise(advice));
         }
         Ok(rules.with_partial(|contest| {
             self.partial || self.partial_contest.iter().any(|it| is_named(contest, it))

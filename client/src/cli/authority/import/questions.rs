@@ -30,7 +30,7 @@ pub(super) fn night_parser() -> impl TypedValueParser<Value = Night> {
 pub(super) fn ask_night(output: Output, nights: &[Night]) -> Outcome<Night> {
     let names: Vec<&str> = nights.iter().map(|night| night.as_str()).collect();
     if !output.can_ask() {
-        return Err(Failure::new(Exit::Usage, "the kind of night was not given")
+        return Err(Failure::usage("the kind of night was not given")
             .advise(format!("give --night with one of {}", names.join(", "))));
     }
     let choices = nights
@@ -43,7 +43,7 @@ pub(super) fn ask_night(output: Output, nights: &[Night]) -> Outcome<Night> {
         .interact()
         .or_fail(Exit::Interrupted, NO_ANSWER_TEXT)?;
     let night = nights.get(index).copied();
-    night.ok_or_else(|| Failure::new(Exit::Usage, "no kind of night was chosen"))
+    night.ok_or_else(|| Failure::usage("no kind of night was chosen"))
 }
 
 /// Offers a workbook's sheet of contests. Without a dialogue it only says how to use it.

@@ -42,7 +42,7 @@ impl WinningOptions {
                 .inspect(|warning| warn(warning));
         }
         let what = "options, title and candidates disagree about the contest";
-        merged.map_err(|why| Failure::new(Exit::Usage, what).why(why))
+        merged.map_err(|why| Failure::usage(what).why(why))
     }
 }
 

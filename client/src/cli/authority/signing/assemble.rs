@@ -51,14 +51,10 @@ impl Assemble {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let signed_texts = self.signed_texts()?;
         if self.out.is_some() && signed_texts.len() > 1 {
-            return Err(Failure::new(
-                Exit::Invalid,
-                "these notes sign different texts, and --out names one file",
-            )
-            .advise(
-                "if they should be the same, the signers had different files: begin again with one file; \
-                 without --out each note is written beside its text",
-            ));
+            let what = "these notes sign different texts, and --out names one file";
+            let advice = "if they should be the same, the signers had different files: begin again with one file; \
+                 without --out each note is written beside its text";
+            return Err(Failure::invalid(what).advise(advice));
         }
         let mut versions = VersionFiles::read(&self.notes, &self.bundle)?;
         let mut is_complete = false;

@@ -9,7 +9,7 @@ use receipt::{Leaf, Manifest, Recovered};
 
 use crate::cli::auditor::log::{root_of, time_zone};
 use crate::cli::shared::time::in_words;
-use crate::cli::shared::{Exit, Failure, Outcome};
+use crate::cli::shared::{Failure, Outcome};
 
 /// What the version changes. The copy is in `copy_flag`, or else around one of the bundles.
 pub(super) fn changes(
@@ -32,8 +32,9 @@ pub(super) fn changes(
             "`{}` is not the copy that this version recovers",
             copy_flag.display()
         );
-        return Err(Failure::new(Exit::Invalid, what)
-            .advise("do not sign; ask the administrator for that copy"));
+        return Err(
+            Failure::invalid(what).advise("do not sign; ask the administrator for that copy")
+        );
     }
     let Some((folder, leaves)) = copy else {
         let mut lines = ceremony::differences(previous, next);

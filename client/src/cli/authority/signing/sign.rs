@@ -54,7 +54,7 @@ pub(crate) struct SignManifest {
 impl SignManifest {
     pub(crate) fn run(self, output: Output) -> Outcome {
         if self.out.is_some() && self.manifests.len() > 1 {
-            return Err(Failure::new(Exit::Usage, "--out names one file")
+            return Err(Failure::usage("--out names one file")
                 .advise("leave --out out: each signature is then written beside its manifest"));
         }
         let versions = VersionFiles::read(&self.manifests, &self.bundle)?;
@@ -136,18 +136,14 @@ fn check_key(governing: &Manifest, key: &VerifierKey, input: &ManifestFile) -> O
         .keys_of(Role::Authority)
         .any(|authority| authority.to_string() == key.to_string());
     if !is_authority {
-        return Err(Failure::new(
-            Exit::Usage,
-            format!("`{}` is not a key of the authority", key.name()),
-        )
-        .why(format!("the authority is {}", authority_names(governing))));
+        return Err(
+            Failure::usage(format!("`{}` is not a key of the authority", key.name()))
+                .why(format!("the authority is {}", authority_names(governing))),
+        );
     }
     if input.signatures.iter().any(|line| key.claims(line)) {
-        return Err(Failure::new(
-            Exit::Usage,
-            format!("`{}` has already signed it", key.name()),
-        )
-        .advise("sign with another key of the authority"));
+        let what = format!("`{}` has already signed it", key.name());
+        return Err(Failure::usage(what).advise("sign with another key of the authority"));
     }
     Ok(())
 }

@@ -48,14 +48,11 @@ impl VersionFiles {
             .or_else(|| self.unsigned_manifest(&previous))
             .map(Some)
             .ok_or_else(|| {
-                Failure::new(
-                    Exit::CannotVerify,
-                    format!(
-                        "the version before manifest {} is missing",
-                        manifest.version
-                    ),
-                )
-                .advise("give its folder with --bundle DIR")
+                let what = format!(
+                    "the version before manifest {} is missing",
+                    manifest.version
+                );
+                Failure::new(Exit::CannotVerify, what).advise("give its folder with --bundle DIR")
             })
     }
 

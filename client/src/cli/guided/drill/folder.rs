@@ -19,11 +19,9 @@ pub(in crate::cli::guided) fn open_drill(folder: &Path, election: Fingerprint) -
             "its fingerprint is {}, and the bundle's is {election}",
             saved.fingerprint
         );
-        return Err(
-            Failure::new(Exit::Usage, "the drill was planned for another election")
-                .why(why)
-                .advise("source the `tally.env` of that rehearsal, or make a new plan"),
-        );
+        return Err(Failure::usage("the drill was planned for another election")
+            .why(why)
+            .advise("source the `tally.env` of that rehearsal, or make a new plan"));
     }
     let folder = folder.to_owned();
     Ok(Drill { folder, saved })

@@ -11,7 +11,7 @@ use lists::import::{ColumnKind, Columns};
 use lists::table::{check_table, read_list};
 use spreadsheet::Table;
 
-use crate::cli::shared::{Advise, Exit, Failure, Outcome, files, warn};
+use crate::cli::shared::{Advise, Failure, Outcome, files, warn};
 
 /// So many problems of a file are shown.
 const MAX_PROBLEMS: usize = 10;
@@ -92,8 +92,6 @@ fn truncate_list(mut problems: Vec<String>) -> Vec<String> {
 }
 
 fn unusable(file: &Path) -> Failure {
-    Failure::new(
-        Exit::Usage,
-        format!("`{}` cannot be used; no plan was made", file.display()),
-    )
+    let what = format!("`{}` cannot be used; no plan was made", file.display());
+    Failure::usage(what)
 }

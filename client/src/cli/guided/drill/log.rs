@@ -16,13 +16,10 @@ use crate::cli::shared::{
 pub(super) fn expect_rehearsal(trust: &Trust) -> Outcome<Fingerprint> {
     let election = trust::open_folder(trust)?.election;
     if election.kind() == ElectionKind::Live {
-        return Err(Failure::new(
-            Exit::Usage,
-            format!(
-                "`{}` is a live election; no node was contacted",
-                election.id()
-            ),
-        )
+        return Err(Failure::usage(format!(
+            "`{}` is a live election; no node was contacted",
+            election.id()
+        ))
         .why("a drill sends invented reports, which would count")
         .advise("source the `tally.env` of a rehearsal, or run `tally rehearse --drill`"));
     }

@@ -155,7 +155,7 @@ impl PlanDrill {
             return Ok(true);
         }
         if self.photographs.is_some_and(|count| count > 0) {
-            return Err(Failure::new(Exit::Usage, "cannot draw photographs").advise(POPPLER_ADVICE));
+            return Err(Failure::usage("cannot draw photographs").advise(POPPLER_ADVICE));
         }
         warn(&format!(
             "the drill has no photographs, so secretaries and players give the true figures; for photographs, {POPPLER_ADVICE}"

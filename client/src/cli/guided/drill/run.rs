@@ -95,11 +95,8 @@ impl RunDrill {
             .or_unreadable(chairs)
             .advise("give the folder of the chairs' keys with --chairs DIR")?;
         Folder::at(chairs).lock().map_err(|_| {
-            Failure::new(
-                Exit::Usage,
-                "another drill is playing these chairs; nothing was sent",
-            )
-            .advise("wait for its end, then plan again with the precincts that it has left")
+            Failure::usage("another drill is playing these chairs; nothing was sent")
+                .advise("wait for its end, then plan again with the precincts that it has left")
         })
     }
 
@@ -247,7 +244,7 @@ fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
 }
 
 fn outdated_plan(why: &str) -> Failure {
-    Failure::new(Exit::Usage, "the plan is out of date; nothing was sent")
+    Failure::usage("the plan is out of date; nothing was sent")
         .why(why)
         .advise("make a new one with `tally drill plan`")
 }

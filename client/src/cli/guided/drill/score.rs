@@ -114,11 +114,8 @@ impl ScoreDrill {
             }
             tokio::time::sleep(RETRY_DELAY).await;
         }
-        Err(Failure::new(
-            Exit::CannotVerify,
-            "no node has a cosigned log that is as new as the results",
-        )
-        .advise("run `tally doctor`, then score again"))
+        let what = "no node has a cosigned log that is as new as the results";
+        Err(Failure::new(Exit::CannotVerify, what).advise("run `tally doctor`, then score again"))
     }
 }
 

@@ -58,7 +58,7 @@ impl UnitOptions {
         units.truncate(max_units);
         units.sort_by(|one, other| one.id.cmp(&other.id));
         if units.is_empty() {
-            return Err(Failure::new(Exit::Usage, "no precinct is left for a drill")
+            return Err(Failure::usage("no precinct is left for a drill")
                 .why(format!("a drill plays only precincts that have no report, and that `{PLAYED_FILE}` beside the keys does not list"))
                 .advise("choose other precincts, or begin a new rehearsal; on a laptop, run `tally rehearse` with --reset"));
         }
@@ -122,7 +122,7 @@ pub(super) fn playable_codes(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<Te
     );
     match (without_cards.is_empty(), playable.is_empty()) {
         (true, _) => {}
-        (false, true) => return Err(Failure::new(Exit::Usage, message).advise(ADVICE)),
+        (false, true) => return Err(Failure::usage(message).advise(ADVICE)),
         (false, false) => warn(&format!(
             "{message}, which the drill leaves out: {}",
             first_few(&without_cards)

@@ -91,7 +91,7 @@ impl Rehearse {
         let folder = shell::path(rehearsal.folder.root());
         let what =
             format!("the folder {folder} has a rehearsal with another list or other options");
-        Err(Failure::new(Exit::Usage, what).advise(format!(
+        Err(Failure::usage(what).advise(format!(
             "for a new rehearsal with new cards, give the list and --out NEW-FOLDER\n\
              to continue `{}`, run `{}`; `tally election amend` and `tally roster` change it",
             first.rules().title(),

@@ -135,11 +135,8 @@ impl Rehearse {
     fn prepare(&self, output: Output, rehearsal: &mut Rehearsal) -> Outcome<()> {
         let ports = self.base_port.map_or(rehearsal.settings.ports, Ports::from);
         if ports != rehearsal.settings.ports && rehearsal.has_started() && !self.reset {
-            return Err(Failure::new(
-                Exit::Usage,
-                "nodes that have a log cannot move to other ports",
-            )
-            .advise("leave --base-port out, or add --reset"));
+            let what = "nodes that have a log cannot move to other ports";
+            return Err(Failure::usage(what).advise("leave --base-port out, or add --reset"));
         }
         nodes::expect_none_running(&rehearsal.folder)?;
         ports.expect_free()?;

@@ -35,11 +35,7 @@ pub(super) fn find_program() -> Outcome<PathBuf> {
         .chain(on_path)
         .find(|path| path.is_file())
         .ok_or_else(|| {
-            Failure::new(
-                Exit::Usage,
-                format!("the program `{PROGRAM}` is not installed"),
-            )
-            .advise(
+            Failure::usage(format!("the program `{PROGRAM}` is not installed")).advise(
                 "install the Debian package: apt-get install ./tally_*.deb\n\
              or build it from Tally's repository: cargo install --locked --git URL node",
             )
@@ -59,7 +55,7 @@ pub(super) fn expect_none_running(folder: &Folder) -> Outcome<()> {
         return Ok(());
     }
     Err(
-        Failure::new(Exit::Usage, "nodes of this rehearsal still run").advise(format!(
+        Failure::usage("nodes of this rehearsal still run").advise(format!(
             "stop them with `kill {}`, and run the command again",
             pids.join(" ")
         )),

@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use ceremony::NodePlan;
 use serde::{Deserialize, Serialize};
 
-use crate::cli::shared::{Exit, Failure, Outcome};
+use crate::cli::shared::{Failure, Outcome};
 
 const NODE_COUNT: u16 = 3;
 const DEFAULT_BASE: u16 = 7100;
@@ -42,10 +42,8 @@ impl Ports {
 
     pub(super) fn expect_free(self) -> Outcome<()> {
         self.first_in_use().map_or(Ok(()), |address| {
-            Err(
-                Failure::new(Exit::Usage, format!("port {} is in use", address.port()))
-                    .advise("stop the other rehearsal or program, or give another --base-port"),
-            )
+            Err(Failure::usage(format!("port {} is in use", address.port()))
+                .advise("stop the other rehearsal or program, or give another --base-port"))
         })
     }
 

@@ -39,9 +39,9 @@ pub(super) fn lan_address() -> Outcome<Ipv4Addr> {
     });
     match local.map(|local| local.ip()) {
         Ok(IpAddr::V4(address)) if address.is_private() => Ok(address),
-        Ok(_) | Err(_) => Err(
-            Failure::new(Exit::Usage, "no private network was found for --lan").advise(LAN_ADVICE),
-        ),
+        Ok(_) | Err(_) => {
+            Err(Failure::usage("no private network was found for --lan").advise(LAN_ADVICE))
+        }
     }
 }
 

@@ -13,7 +13,7 @@ use crate::cli::guided::cluster::Cluster;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::setup;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{Exit, Failure, Outcome, trust};
+use crate::cli::shared::{Failure, Outcome, trust};
 
 pub(super) const SETTINGS_FILE: &str = "rehearsal.toml";
 
@@ -60,7 +60,7 @@ impl Rehearsal {
                 "`tally rehearse` did not make the folder `{}`",
                 folder.root().display()
             );
-            return Err(Failure::new(Exit::Usage, what)
+            return Err(Failure::usage(what)
                 .advise("give a list of precincts, or the folder of a rehearsal"));
         }
         Ok(Self {
@@ -116,7 +116,7 @@ pub(super) fn refuse_live(folder: &Folder) -> Outcome<()> {
             "`{}` has a live election; nothing was changed",
             folder.root().display()
         );
-        return Err(Failure::new(Exit::Usage, what)
+        return Err(Failure::usage(what)
             .advise("rehearse with separate cards: `tally rehearse LIST --out NEW-FOLDER`"));
     }
     Ok(())

@@ -12,7 +12,7 @@ use crate::cli::guided::changes;
 use crate::cli::headquarters::cards::sign_in_link;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::time::local_in_words;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, Passphrases, installed};
+use crate::cli::shared::{Failure, Outcome, Output, Passphrases, installed};
 
 /// The addresses of a rehearsal. Those of people open a page with their card.
 #[derive(Debug, Serialize)]
@@ -51,7 +51,7 @@ pub(super) fn user_unit(rehearsal: &Rehearsal) -> Outcome<&Unit> {
     let reissued = changes::units_with_later_cards(&rehearsal.folder)?;
     let units = rehearsal.election.latest().roster().units();
     let unit = units.min_by_key(|unit| (unit.id.is_canary(), reissued.contains(&unit.id)));
-    unit.ok_or_else(|| Failure::new(Exit::Usage, "the rehearsal has no precinct"))
+    unit.ok_or_else(|| Failure::usage("the rehearsal has no precinct"))
 }
 
 pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: Mode) -> Outcome {

@@ -140,8 +140,9 @@ impl SetupRun<'_> {
                 .collect();
             if keys.is_empty() {
                 let what = format!("`{}` has no public key and no signature", file.display());
-                return Err(Failure::new(Exit::Usage, what)
-                    .advise("hand in the file that the holder's command named"));
+                return Err(
+                    Failure::usage(what).advise("hand in the file that the holder's command named")
+                );
             }
             keys.iter()
                 .try_for_each(|key| self.import_public_key(key))?;
@@ -155,25 +156,20 @@ impl SetupRun<'_> {
             .holder_roles()
             .find(|(holder, role)| self.marker(holder).key_name(*role) == name);
         let (holder, role) = owner.ok_or_else(|| {
-            Failure::new(
-                Exit::Usage,
-                format!("`{name}` is not the key of a holder of this election"),
-            )
-            .why(format!(
+            let what = format!("`{name}` is not the key of a holder of this election");
+            Failure::usage(what).why(format!(
                 "their keys are named {}/hq/HOLDER-ROLE",
                 self.answers.election
             ))
         })?;
         let file = public_file(holder, role);
         if self.public_key(holder, role).is_ok_and(|it| it != *key) {
-            return Err(Failure::new(
-                Exit::Usage,
-                format!("{} has other keys already", holder.name),
-            )
-            .advise(format!(
-                "if the holder confirms the new ones, delete {} and hand the file in again",
-                self.folder.quoted(&format!("public/{}", holder.id))
-            )));
+            return Err(
+                Failure::usage(format!("{} has other keys already", holder.name)).advise(format!(
+                    "if the holder confirms the new ones, delete {} and hand the file in again",
+                    self.folder.quoted(&format!("public/{}", holder.id))
+                )),
+            );
         }
         self.output.say(&format!(
             "{}: {role} key {}; compare this id by telephone",

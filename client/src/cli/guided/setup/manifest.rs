@@ -161,7 +161,7 @@ impl SetupRun<'_> {
                         file.display()
                     );
                     let ceremony = self.folder.quoted(CEREMONY_DIR);
-                    return Err(Failure::new(Exit::Invalid, what)
+                    return Err(Failure::invalid(what)
                         .advise(format!("send the holder {ceremony} as it is now")));
                 }
             }

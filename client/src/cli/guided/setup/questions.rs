@@ -13,7 +13,7 @@ use crate::cli::authority::parse_origin;
 use crate::cli::shared::calendar::zone;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::{WrittenTime, hours_in_words, in_words};
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output};
+use crate::cli::shared::{Facts, Failure, Outcome, Output};
 
 const DEFAULT_NIGHT_SECONDS: u64 = 6 * 60 * 60;
 
@@ -81,7 +81,7 @@ impl AnswerOptions {
             return Ok(());
         }
         Err(
-            Failure::new(Exit::Usage, "answers are missing; nothing was written").advise(format!(
+            Failure::usage("answers are missing; nothing was written").advise(format!(
                 "run the command at a terminal, or give options like these:\n{}",
                 missing.join("\n")
             )),
@@ -230,7 +230,7 @@ pub(super) fn ask_or_parse<T>(
 }
 
 fn bad_answer(why: String) -> Failure {
-    Failure::new(Exit::Usage, "an answer cannot be used; nothing was changed").why(why)
+    Failure::usage("an answer cannot be used; nothing was changed").why(why)
 }
 
 fn parse_time(text: &str, zone: &TimeZone) -> Result<UnixSeconds, String> {

@@ -10,7 +10,7 @@ use crate::cli::authority::import::Defaults;
 use crate::cli::authority::safeguards;
 use crate::cli::guided::changes;
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Advise, Exit, Failure, Outcome, Output, files, warn, wrong_file};
+use crate::cli::shared::{Advise, Failure, Outcome, Output, files, warn, wrong_file};
 
 /// The hash of the list that was read last. The same list is not read again, so its questions are not repeated.
 const LIST_HASH_FILE: &str = ".list";
@@ -62,11 +62,8 @@ impl Setup {
         if let Some(previous) = &previous
             && previous.election != answers.election
         {
-            return Err(Failure::new(
-                Exit::Usage,
-                "the election's name is part of every key and cannot change",
-            )
-            .advise("begin again with --out NEW-FOLDER"));
+            let what = "the election's name is part of every key and cannot change";
+            return Err(Failure::usage(what).advise("begin again with --out NEW-FOLDER"));
         }
         folder.create()?;
         if let Some((roster, rules)) = imported {
@@ -146,11 +143,8 @@ impl Setup {
             if manifest::is_signed(folder) {
                 return Err(already_signed_failure(folder));
             }
-            return Err(Failure::new(
-                Exit::Usage,
-                "options such as --night and --column need the list of precincts",
-            )
-            .advise(format!(
+            let what = "options such as --night and --column need the list of precincts";
+            return Err(Failure::usage(what).advise(format!(
                 "give the list in place of the folder, or edit {} before it is signed",
                 folder.quoted("rules.txt")
             )));
@@ -218,7 +212,7 @@ fn already_signed_failure(folder: &Folder) -> Failure {
         "the election in `{}` is signed with other answers; nothing was changed",
         folder.root().display()
     );
-    Failure::new(Exit::Usage, what).advise(format!(
+    Failure::usage(what).advise(format!(
         "{AMEND_HINT}\nfor a new election with new cards, give --out NEW-FOLDER"
     ))
 }

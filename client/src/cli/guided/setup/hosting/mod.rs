@@ -64,7 +64,7 @@ impl SetupRun<'_> {
         let options = &self.options.hosting;
         if options.recover.is_some() {
             let missing = || {
-                Failure::new(Exit::Usage, "the new nodes are installed through `ssh`")
+                Failure::usage("the new nodes are installed through `ssh`")
                     .advise("add --ssh-user USER")
             };
             return options.ssh_user.clone().map(Some).ok_or_else(missing);
@@ -204,11 +204,8 @@ impl<'r> Installer<'r> {
                 format!("{page} has a port, and setup opens only 443; install by hand")
             }));
             if !faults.is_empty() {
-                return Err(Failure::new(
-                    Exit::Unhealthy,
-                    "the machines are not ready; nothing was changed on them",
-                )
-                .why_each(faults));
+                let what = "the machines are not ready; nothing was changed on them";
+                return Err(Failure::new(Exit::Unhealthy, what).why_each(faults));
             }
         }
         let was_installed = |id| self.hosting.installed.contains(id);
@@ -259,8 +256,7 @@ impl<'r> Installer<'r> {
         let host = |id: &String| {
             read_host(&self.run.folder, id)?.ok_or_else(|| {
                 let what = format!("`{MACHINES}/{id}` is missing in the election's folder");
-                Failure::new(Exit::Usage, what)
-                    .advise("put it back; setup reads the node's host name there")
+                Failure::usage(what).advise("put it back; setup reads the node's host name there")
             })
         };
         self.hosting.nodes.iter().map(host).collect()
@@ -323,8 +319,7 @@ impl<'r> Installer<'r> {
             Comparison::Unknown(why) => Ok(format!(
                 "The log was not compared with this computer's checkpoint: {why}."
             )),
-            Comparison::Differs(difference) => Err(Failure::new(
-                Exit::Invalid,
+            Comparison::Differs(difference) => Err(Failure::invalid(
                 "the log has lost entries that this computer has seen",
             )
             .why(difference)

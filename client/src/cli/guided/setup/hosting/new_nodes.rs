@@ -48,7 +48,7 @@ impl Installer<'_> {
                 "the cluster still has a leader, {}; nothing was changed",
                 leader.status().node
             );
-            return Err(Failure::new(Exit::Usage, what).advise(
+            return Err(Failure::usage(what).advise(
                 "replace single nodes instead; if the log itself is lost, stop all nodes first",
             ));
         }

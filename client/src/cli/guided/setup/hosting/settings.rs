@@ -87,11 +87,8 @@ impl HostingSettings {
     pub(super) fn update(&mut self, options: &HostingOptions) -> Outcome<()> {
         if !options.desk_networks.is_empty() && options.desk_networks != self.desk_networks {
             if !self.installed.is_empty() {
-                return Err(Failure::new(
-                    Exit::Usage,
-                    "the nodes have their networks already; nothing was changed",
-                )
-                .advise(
+                let what = "the nodes have their networks already; nothing was changed";
+                return Err(Failure::usage(what).advise(
                     "change `desks.networks` in each node's node.toml, and restart the nodes",
                 ));
             }
@@ -147,10 +144,8 @@ impl Package {
                 folder.write(PACKAGE, files::read(file)?).map(|()| package)
             }
             None if folder.has(PACKAGE) => Self::read(&folder.path(PACKAGE)),
-            None => Err(
-                Failure::new(Exit::Usage, "Tally's Debian package is missing")
-                    .advise("put it into the current folder, or give --package FILE"),
-            ),
+            None => Err(Failure::usage("Tally's Debian package is missing")
+                .advise("put it into the current folder, or give --package FILE")),
         }
     }
 
@@ -169,8 +164,10 @@ impl Package {
                 version: version.to_owned(),
                 architecture: architecture.to_owned(),
             }),
-            _ => Err(Failure::new(Exit::Usage, message)
-                .why_each(String::from_utf8_lossy(&result.stderr).lines())),
+            _ => {
+                Err(Failure::usage(message)
+                    .why_each(String::from_utf8_lossy(&result.stderr).lines()))
+            }
         }
     }
 }
