@@ -76,14 +76,14 @@ pub(crate) struct Progress {
 #[derive(Debug, Default)]
 pub(crate) struct ChartData {
     /// The oldest first; the last one is now.
-    pub(crate) minutes: Vec<MinuteStats>,
+    pub(crate) minutes: Vec<ChartMinute>,
     /// The times of day an hour and half an hour ago.
     pub(crate) labels: [String; 2],
 }
 
 /// The 60 seconds before the last look in a minute. A figure is `None` if it is unknown.
 #[derive(Debug, Clone)]
-pub(crate) struct MinuteStats {
+pub(crate) struct ChartMinute {
     /// In Unix seconds.
     pub(crate) start: u64,
     pub(crate) receipts: Option<u64>,

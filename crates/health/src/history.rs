@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use admin::members::outage::Outage;
 use jiff::tz::TimeZone;
 
-use crate::health::MinuteStats;
+use crate::health::ChartMinute;
 use crate::snapshot::Snapshot;
 
 /// The length of the charts.
@@ -17,7 +17,7 @@ pub(crate) struct History {
     pub(crate) is_rehearsal: bool,
     zone: Option<TimeZone>,
     /// The oldest first. The newest is still changing.
-    pub(crate) minutes: VecDeque<MinuteStats>,
+    pub(crate) minutes: VecDeque<ChartMinute>,
     pub(crate) last_answers: BTreeMap<String, LastAnswer>,
 }
 
@@ -49,7 +49,7 @@ impl History {
         let answers = snapshot.last_minute();
         let with_receipts = answers.as_ref().filter(|it| it.receipts > 0);
         let outage_ms = Outage::detect(&snapshot.view).map(|it| it.seconds().saturating_mul(1_000));
-        self.minutes.push_back(MinuteStats {
+        self.minutes.push_back(ChartMinute {
             start,
             receipts: answers.as_ref().map(|it| it.receipts),
             longest_wait_ms: with_receipts.map(|it| it.longest_wait_ms).max(outage_ms),

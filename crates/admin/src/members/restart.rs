@@ -30,7 +30,7 @@ pub struct Restart {
 
 impl Restart {
     /// Whether it restarts only the one node that may be restarted. That node need not be healthy first.
-    pub fn targets_sole_restartable(&self, view: &View) -> bool {
+    pub fn is_sole_option(&self, view: &View) -> bool {
         self.only.len() == 1 && checkup::restartable(view) == self.only
     }
 }
@@ -89,7 +89,7 @@ impl Controls<'_> {
         if other_nodes == OtherNodes::Healthy {
             let poll = async || {
                 let view = &View::tested(self.connections).await;
-                (restart.targets_sole_restartable(view) || all_healthy(view)).then_some(())
+                (restart.is_sole_option(view) || all_healthy(view)).then_some(())
             };
             self.wait_for(what, restart.patience, poll).await?;
         }

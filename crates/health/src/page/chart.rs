@@ -4,7 +4,7 @@
 use caucus::with_commas;
 use maud::{Markup, html};
 
-use crate::health::{ChartData, MinuteStats};
+use crate::health::{ChartData, ChartMinute};
 use crate::history::CHART_MINUTES;
 use crate::text::NO_FIGURE;
 
@@ -18,7 +18,7 @@ type Point = (u64, u64);
 pub(super) fn bars(
     title: &str,
     charts: &ChartData,
-    figure: fn(&MinuteStats) -> Option<u64>,
+    figure: fn(&ChartMinute) -> Option<u64>,
 ) -> Markup {
     chart(title, charts, figure, |points, scale_max| {
         html! {
@@ -34,7 +34,7 @@ pub(super) fn bars(
 pub(super) fn line(
     title: &str,
     charts: &ChartData,
-    figure: fn(&MinuteStats) -> Option<u64>,
+    figure: fn(&ChartMinute) -> Option<u64>,
 ) -> Markup {
     chart(title, charts, figure, |points, scale_max| {
         html! {
@@ -51,11 +51,11 @@ pub(super) fn line(
 fn chart(
     title: &str,
     charts: &ChartData,
-    figure: fn(&MinuteStats) -> Option<u64>,
+    figure: fn(&ChartMinute) -> Option<u64>,
     draw: impl Fn(&[Point], u64) -> Markup,
 ) -> Markup {
     let now = charts.minutes.last();
-    let column = |minute: &MinuteStats| {
+    let column = |minute: &ChartMinute| {
         let ago = now.map_or(0, |now| now.start.saturating_sub(minute.start)) / 60;
         (CHART_MINUTES - 1).saturating_sub(ago)
     };
@@ -88,7 +88,7 @@ fn chart(
     }
 }
 
-fn stopped_nodes(minute: &MinuteStats) -> String {
+fn stopped_nodes(minute: &ChartMinute) -> String {
     let mut names = minute.stopped.clone();
     names.sort();
     names.dedup();

@@ -67,9 +67,7 @@ impl RestartNodes {
             only: self.only,
             patience: Duration::from_secs(self.timeout_seconds),
         };
-        if other_nodes == OtherNodes::Healthy
-            && !problems.is_empty()
-            && !plan.targets_sole_restartable(&view)
+        if other_nodes == OtherNodes::Healthy && !problems.is_empty() && !plan.is_sole_option(&view)
         {
             let problems = problems.join("; ");
             output.say(&format!("{problems}; waiting until every node is healthy"));

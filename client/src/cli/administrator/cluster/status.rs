@@ -373,16 +373,13 @@ mod tests {
         nodes[2].1 = Err(Trouble::TimedOut);
         let summary = ClusterSummary::new(&View { nodes });
         assert!(!summary.is_healthy);
-        let unreachable_status = summary
+        let unreachable = summary
             .members
             .iter()
             .find(|fault| fault.status.node == "n3")
             .unwrap();
         assert_eq!(
-            (
-                unreachable_status.status.role.as_str(),
-                unreachable_status.is_voter
-            ),
+            (unreachable.status.role.as_str(), unreachable.is_voter),
             ("silent", true)
         );
     }

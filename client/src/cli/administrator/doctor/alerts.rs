@@ -10,7 +10,7 @@ use reqwest::Url;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::monitoring::{MonitoringApi, parse_url, watched_nodes};
+use super::monitoring::{ApiClient, parse_url, watched_nodes};
 use crate::cli::shared::Outcome;
 
 const HOUR: u64 = 3_600;
@@ -45,14 +45,14 @@ pub(super) struct AlertFlags {
 }
 
 impl AlertFlags {
-    pub(super) fn prometheus(&self) -> Outcome<Option<MonitoringApi>> {
+    pub(super) fn prometheus(&self) -> Outcome<Option<ApiClient>> {
         self.prometheus
             .clone()
-            .map(MonitoringApi::prometheus)
+            .map(ApiClient::prometheus)
             .transpose()
     }
 
-    pub(super) async fn check(&self, prometheus: &MonitoringApi, node: &NodeStatus) -> Check {
+    pub(super) async fn check(&self, prometheus: &ApiClient, node: &NodeStatus) -> Check {
         let mut check = self.check_path(prometheus, node).await.unwrap_or_else(|cause| {
             let remedy =
                 "start it as docs/monitoring.md says, or correct --prometheus and --alertmanager";
@@ -65,11 +65,7 @@ impl AlertFlags {
     }
 
     /// Follows an alert's path, and stops at the first gap.
-    async fn check_path(
-        &self,
-        prometheus: &MonitoringApi,
-        node: &NodeStatus,
-    ) -> Result<Check, String> {
+    async fn check_path(&self, prometheus: &ApiClient, node: &NodeStatus) -> Result<Check, String> {
         if let Some(fault) = prometheus_fault(prometheus, node).await? {
             return Ok(fault);
         }
@@ -101,7 +97,7 @@ fn not_set_up(message: &str) -> Check {
 }
 
 async fn prometheus_fault(
-    prometheus: &MonitoringApi,
+    prometheus: &ApiClient,
     node: &NodeStatus,
 ) -> Result<Option<Check>, String> {
     let voters = node.members.iter().filter(|member| member.voter).count();
@@ -118,7 +114,7 @@ async fn prometheus_fault(
         .then(|| not_set_up("Prometheus lacks Tally's alert rules")))
 }
 
-async fn alertmanager_fault(alertmanager: &MonitoringApi) -> Result<Option<Check>, String> {
+async fn alertmanager_fault(alertmanager: &ApiClient) -> Result<Option<Check>, String> {
     let watchdog = [("filter", "alertname=\"Watchdog\"")];
     let alerts: Vec<Value> = alertmanager.json("api/v2/alerts", &watchdog).await?;
     if alerts.is_empty() {

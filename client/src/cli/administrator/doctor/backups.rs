@@ -13,7 +13,7 @@ use headquarters::readiness::{Check, Topic, age_in_words};
 use merkle::Hash;
 use proto::v1::NodeStatus;
 
-use super::monitoring::{MonitoringApi, watched_nodes};
+use super::monitoring::{ApiClient, watched_nodes};
 use crate::cli::administrator::backup::verify_file;
 use crate::cli::administrator::log_monitor::NodeLog;
 use crate::cli::shared::Exit;
@@ -90,7 +90,7 @@ pub(super) async fn check_folder(
 }
 
 /// Takes the word of the backup service, if this Prometheus watches the election.
-pub(super) async fn check_metrics(prometheus: &MonitoringApi, node: &NodeStatus) -> Check {
+pub(super) async fn check_metrics(prometheus: &ApiClient, node: &NodeStatus) -> Check {
     let unknown = |message: String| Check::not_checked(Topic::Backup, message, FOLDER_ADVICE);
     let answers = futures::try_join!(
         watched_nodes(prometheus, node),

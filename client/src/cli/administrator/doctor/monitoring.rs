@@ -14,7 +14,7 @@ use crate::cli::shared::{Exit, OrFail, Outcome};
 const HTTP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A Prometheus or an Alertmanager.
-pub(super) struct MonitoringApi {
+pub(super) struct ApiClient {
     program: &'static str,
     address: Url,
     client: Client,
@@ -30,7 +30,7 @@ pub(super) fn parse_url(text: &str) -> Result<Url, &'static str> {
 
 /// How many nodes of this election Prometheus reads.
 pub(super) async fn watched_nodes(
-    prometheus: &MonitoringApi,
+    prometheus: &ApiClient,
     node: &NodeStatus,
 ) -> Result<u64, String> {
     let kind = if node.rehearsal { "rehearsal" } else { "live" };
@@ -39,7 +39,7 @@ pub(super) async fn watched_nodes(
     Ok(prometheus.query_number(&query).await?.unwrap_or(0))
 }
 
-impl MonitoringApi {
+impl ApiClient {
     pub(super) fn prometheus(address: Url) -> Outcome<Self> {
         let client = Client::builder().timeout(HTTP_TIMEOUT).no_proxy().build();
         Ok(Self {

@@ -5,7 +5,7 @@ use clap::Args;
 use dialoguer::{Confirm, Input};
 use lists::import::{DelegateSettings, Threshold};
 
-use super::questions::NO_ANSWER_TEXT;
+use super::questions::NO_ANSWER;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
@@ -145,7 +145,7 @@ pub(super) fn ask(rules: &Rules, roster: &Roster, output: Output) -> Outcome<Del
                 .default(answers.get(index).cloned().unwrap_or_default())
                 .validate_with(|input: &String| build_rules(&with_answer(input)?).map(drop))
                 .interact_text()
-                .or_fail(Exit::Interrupted, NO_ANSWER_TEXT)?;
+                .or_fail(Exit::Interrupted, NO_ANSWER)?;
             settings = with_answer(&input).unwrap_or_default();
             if let Some(answer) = answers.get_mut(index) {
                 *answer = input;
@@ -159,10 +159,7 @@ pub(super) fn ask(rules: &Rules, roster: &Roster, output: Output) -> Outcome<Del
         let question = Confirm::new()
             .with_prompt("Is this your party's rule?")
             .wait_for_newline(true);
-        if question
-            .interact()
-            .or_fail(Exit::Interrupted, NO_ANSWER_TEXT)?
-        {
+        if question.interact().or_fail(Exit::Interrupted, NO_ANSWER)? {
             return Ok(settings);
         }
         question_count = PROMPTS.len();

@@ -5,7 +5,7 @@ use clap::Args;
 use dialoguer::{Confirm, MultiSelect};
 use lists::import::{DelegateSettings, Night};
 
-use super::questions::NO_ANSWER_TEXT;
+use super::questions::NO_ANSWER;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
@@ -83,7 +83,7 @@ fn ask(rules: Rules) -> Outcome<Rules> {
         .default(true)
         .wait_for_newline(true)
         .interact()
-        .or_fail(Exit::Interrupted, NO_ANSWER_TEXT)?;
+        .or_fail(Exit::Interrupted, NO_ANSWER)?;
     if is_decisive || !rules.has_contests() {
         return Ok(rules.with_partial(|_| !is_decisive));
     }
@@ -94,7 +94,7 @@ fn ask(rules: Rules) -> Outcome<Rules> {
         )
         .items_checked(contests.iter().map(|it| (&it.name, true)))
         .interact()
-        .or_fail(Exit::Interrupted, NO_ANSWER_TEXT)?;
+        .or_fail(Exit::Interrupted, NO_ANSWER)?;
     let marked: Vec<_> = indices.iter().map(|index| contests.get(*index)).collect();
     Ok(rules.with_partial(|contest| marked.contains(&contest.contest())))
 }

@@ -41,7 +41,7 @@ pub(super) fn ask_night(output: Output, nights: &[Night]) -> Outcome<Night> {
         .items(choices)
         .default(0)
         .interact()
-        .or_fail(Exit::Interrupted, NO_ANSWER_TEXT)?;
+        .or_fail(Exit::Interrupted, NO_ANSWER)?;
     let night = nights.get(index).copied();
     night.ok_or_else(|| Failure::usage("no kind of night was chosen"))
 }
@@ -66,7 +66,7 @@ pub(super) fn offer_sheet(
         .default(true)
         .wait_for_newline(true)
         .interact()
-        .or_fail(Exit::Interrupted, NO_ANSWER_TEXT)
+        .or_fail(Exit::Interrupted, NO_ANSWER)
 }
 
 /// Asks for the candidates.
@@ -80,7 +80,7 @@ pub(super) fn ask_candidates(output: Output) -> Outcome<Vec<String>> {
             ))
             .allow_empty(true)
             .interact_text()
-            .or_fail(Exit::Interrupted, NO_ANSWER_TEXT)?;
+            .or_fail(Exit::Interrupted, NO_ANSWER)?;
         if name.trim().is_empty() {
             break;
         }
@@ -106,7 +106,7 @@ pub(super) fn ask_title(output: Output, default: &str) -> Outcome<String> {
         .default(default.to_owned())
         .validate_with(|input: &String| parse_title(input).map(drop))
         .interact_text()
-        .or_fail(Exit::Interrupted, NO_ANSWER_TEXT)?;
+        .or_fail(Exit::Interrupted, NO_ANSWER)?;
     Ok(text::name(&title))
 }
 
@@ -165,7 +165,7 @@ pub(super) fn ask_telephone(output: Output) -> Outcome<Option<Telephone>> {
             number => args::parse_telephone(number).map(drop),
         })
         .interact_text()
-        .or_fail(Exit::Interrupted, NO_ANSWER_TEXT)?;
+        .or_fail(Exit::Interrupted, NO_ANSWER)?;
     Ok(Telephone::parse(number.trim()))
 }
 
@@ -267,4 +267,4 @@ fn sum_line_text(line: &SumLine) -> String {
 }
 
 /// What the command says if a question gets no answer.
-pub(super) const NO_ANSWER_TEXT: &str = "stopped at a question; nothing was written";
+pub(super) const NO_ANSWER: &str = "stopped at a question; nothing was written";

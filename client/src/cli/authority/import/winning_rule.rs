@@ -4,7 +4,7 @@ use clap::Args;
 use dialoguer::Input;
 use lists::import::{Threshold, Winning, other_method, seats_warning};
 
-use super::questions::NO_ANSWER_TEXT;
+use super::questions::NO_ANSWER;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
@@ -69,7 +69,7 @@ pub(super) fn ask_threshold(
         .default("majority".to_owned())
         .validate_with(|input: &String| Threshold::parse(input).map(drop))
         .interact_text()
-        .or_fail(Exit::Interrupted, NO_ANSWER_TEXT)?;
+        .or_fail(Exit::Interrupted, NO_ANSWER)?;
     winning.needs = Threshold::parse(&input).ok();
     Ok(())
 }

@@ -65,10 +65,10 @@ pub(super) async fn read<R>(
     source.read(output, verify).await
 }
 
-pub(super) const LOG_UNREADABLE: &str = "cannot read the log";
+pub(super) const READ_ERROR: &str = "cannot read the log";
 
 /// Something that every log with a manifest has.
-pub(super) fn require_row<T>(read: Result<Option<T>, Fault>) -> Outcome<T> {
-    read.or_fail(Exit::Failed, LOG_UNREADABLE)?
+pub(super) fn require_some<T>(read: Result<Option<T>, Fault>) -> Outcome<T> {
+    read.or_fail(Exit::Failed, READ_ERROR)?
         .ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))
 }

@@ -11,7 +11,7 @@ use receipt::{Election, Fingerprint};
 use serde_json::json;
 
 use super::lists;
-use super::log::{self, LOG_UNREADABLE, VerifiedLog, require_row};
+use super::log::{self, READ_ERROR, VerifiedLog, require_some};
 use super::units::{self, UnitOptions};
 use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
@@ -94,8 +94,8 @@ impl PlanDrill {
 
     fn write(&self, output: Output, log: &VerifiedLog<'_>, players: &[Player]) -> Outcome<Drill> {
         let (rules, roster) = (
-            &require_row(log.view.rules())?,
-            &require_row(log.view.roster())?,
+            &require_some(log.view.rules())?,
+            &require_some(log.view.roster())?,
         );
         let [a, b, c, d, ..] = SystemRandom.id();
         let seed = self
@@ -123,7 +123,7 @@ impl PlanDrill {
             .or_fail(Exit::Usage, "the drill has too few precincts")
             .advise("lower --faults, --calls or --photographs")?;
         Folder::at(&self.out).create()?;
-        let size = log.view.tree_size().or_fail(Exit::Failed, LOG_UNREADABLE)?;
+        let size = log.view.tree_size().or_fail(Exit::Failed, READ_ERROR)?;
         let saved = SavedPlan {
             format: PlanFormat::V1,
             fingerprint: Fingerprint::of(*log.election.genesis()).to_string(),

@@ -23,7 +23,7 @@ use receipt::leaf::Scope;
 use serde_json::json;
 
 use super::folder::open_drill;
-use super::log::{self, LOG_UNREADABLE, VerifiedLog, require_row};
+use super::log::{self, READ_ERROR, VerifiedLog, require_some};
 use super::monitor::DrillMonitor;
 use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
@@ -109,7 +109,7 @@ impl RunDrill {
             .or_fail(Exit::Usage, "cannot read the chairs' keys")
             .advise("give their folder with --chairs DIR")?;
         let units = RunUnits::choose(&log.view, chairs, journal, planned)
-            .or_fail(Exit::Failed, LOG_UNREADABLE)?;
+            .or_fail(Exit::Failed, READ_ERROR)?;
         if units.keys.is_empty() {
             let why = "all its precincts have reports, other cards or another drill";
             return Err(outdated_plan(why));
@@ -206,32 +206,24 @@ impl RunDrill {
 
 /// Fails if the plan no longer fits the log.
 fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
-    let rules = require_row(log.view.rules())?;
+    let rules = require_some(log.view.rules())?;
     let mut units = drill.saved.plan.units.iter();
     if !units.all(|it| it.paper.lists_cells_of(rules.of_unit(&it.unit))) {
         return Err(outdated_plan("a candidate was added since it was made"));
     }
     let receipts = check_receipts(&log.view, log.election, &drill.notes()?)
-        .or_fail(Exit::Failed, LOG_UNREADABLE)?;
+        .or_fail(Exit::Failed, READ_ERROR)?;
     if receipts.verified == 0 && !receipts.problems.is_empty() {
         return Err(outdated_plan(
             "the log has none of the reports that it has sent; the rehearsal may have been reset",
         ));
     }
-    let closed = log.view.closed().or_fail(Exit::Failed, LOG_UNREADABLE)?;
+    let closed = log.view.closed().or_fail(Exit::Failed, READ_ERROR)?;
     if closed.is_some() {
         warn("this rehearsal was closed, so all reports will be marked as late");
     }
-    let gate = || {
-        log.view
-            .gate(&Scope::All)
-            .or_fail(Exit::Failed, LOG_UNREADABLE)
-    };
-    if log
-        .view
-        .is_embargoed()
-        .or_fail(Exit::Failed, LOG_UNREADABLE)?
-    {
+    let gate = || log.view.gate(&Scope::All).or_fail(Exit::Failed, READ_ERROR);
+    if log.view.is_embargoed().or_fail(Exit::Failed, READ_ERROR)? {
         warn(
             "the figures are under embargo; the score checks the totals once two publishers have ended it",
         );

@@ -11,7 +11,7 @@ use ledger::View;
 use proto::v1;
 
 use super::folder::open_drill;
-use super::log::{self, LOG_UNREADABLE, VerifiedLog, require_row};
+use super::log::{self, READ_ERROR, VerifiedLog, require_some};
 use crate::cli::auditor::export::download_all;
 use crate::cli::auditor::log::read_leaves;
 use crate::cli::auditor::log::verify::LogSource;
@@ -125,9 +125,9 @@ fn score_log(
     evidence: &Evidence,
     log: &VerifiedLog<'_>,
 ) -> Outcome<Option<(Score, Records)>> {
-    let size = log.view.tree_size().or_fail(Exit::Failed, LOG_UNREADABLE)?;
+    let size = log.view.tree_size().or_fail(Exit::Failed, READ_ERROR)?;
     let size = size.get();
-    let mut records = require_row(read_records(&log.view))?;
+    let mut records = require_some(read_records(&log.view))?;
     let totals = match evidence.exports.first() {
         None => None,
         Some((head, _)) if head.tree_size > size => return Ok(None),
@@ -135,19 +135,16 @@ fn score_log(
         Some((head, _)) => evidence.totals(&records_at(log, head.tree_size)?),
     };
     let score = evidence.score(drill, &log.view, log.election, &mut records, totals);
-    let score = score
-        .or_fail(Exit::Failed, LOG_UNREADABLE)?
-        .ok_or_else(|| {
-            let what = format!("receipts are missing in {}", drill.quoted("outbox"));
-            Failure::new(Exit::CannotVerify, what)
-                .advise("score in the folder in which the drill ran")
-        })?;
+    let score = score.or_fail(Exit::Failed, READ_ERROR)?.ok_or_else(|| {
+        let what = format!("receipts are missing in {}", drill.quoted("outbox"));
+        Failure::new(Exit::CannotVerify, what).advise("score in the folder in which the drill ran")
+    })?;
     Ok(Some((score, records)))
 }
 
 /// The records after the first `size` leaves.
 fn records_at(log: &VerifiedLog<'_>, size: u64) -> Outcome<Records> {
     let leaves = (0..size).zip(read_leaves(log.path)?).map(|(_, leaf)| leaf);
-    let state = ledger::replay(leaves, &log.bundle.files).or_fail(Exit::Invalid, LOG_UNREADABLE)?;
-    require_row(read_records(&View::new(&state)))
+    let state = ledger::replay(leaves, &log.bundle.files).or_fail(Exit::Invalid, READ_ERROR)?;
+    require_some(read_records(&View::new(&state)))
 }

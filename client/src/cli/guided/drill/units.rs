@@ -10,7 +10,7 @@ use drill_client::words::first_few;
 use drill_client::{PLAYED_FILE, TelephoneCodes, playable_units};
 
 use super::lists;
-use super::log::{LOG_UNREADABLE, VerifiedLog};
+use super::log::{READ_ERROR, VerifiedLog};
 use crate::cli::headquarters::publish::county_in;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, warn};
@@ -114,7 +114,7 @@ pub(super) fn playable_codes(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<Te
         .or_unreadable(chairs)
         .advise(ADVICE)?;
     let units = playable_units(&log.view, chairs, |id| unit_keys(chairs, id).ok());
-    let (playable, without_cards) = units.or_fail(Exit::Failed, LOG_UNREADABLE)?;
+    let (playable, without_cards) = units.or_fail(Exit::Failed, READ_ERROR)?;
     let message = format!(
         "`{}` lacks the valid cards of {}",
         chairs.display(),
