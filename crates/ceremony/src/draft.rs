@@ -278,8 +278,8 @@ pub fn check_files(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Resu
     let file_text = |what: &str, hash: &Hash| {
         let bytes = files.get(hash).filter(|bytes| sha256(bytes) == *hash);
         let text = bytes.and_then(|bytes| std::str::from_utf8(bytes).ok());
-        let missing = || format!("the {what} file is missing from the manifest's folder");
-        text.ok_or_else(|| Error::File(missing()))
+        let why = format!("the {what} file is missing from the manifest's folder");
+        text.ok_or(Error::File(why))
     };
     let file_error = |what: &str, why: String| Error::File(format!("the {what} file: {why}"));
     let receipt_policy = file_text("receipt policy", &manifest.receipt_policy)?;

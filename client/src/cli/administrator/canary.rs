@@ -147,12 +147,8 @@ impl Canary {
             let on_result = move |comparison| {
                 comparisons.send_modify(|comparisons| comparisons.scripts = Some(comparison));
             };
-            tokio::spawn(script_check::watch(
-                sites,
-                ca_pem,
-                network.connect()?,
-                on_result,
-            ));
+            let check = script_check::watch(sites, ca_pem, network.connect()?, on_result);
+            tokio::spawn(check);
         }
         Ok(())
     }

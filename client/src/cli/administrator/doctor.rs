@@ -138,13 +138,11 @@ impl Checkup {
             [] => phones(&nodes, false).await,
             pages => phones(pages, true).await,
         });
+        let untested = untested_voters(view);
         Self {
             checks,
             restartable: checkup::restartable(view),
-            not_checked: untested_voters(view)
-                .into_iter()
-                .map(str::to_owned)
-                .collect(),
+            not_checked: untested.into_iter().map(str::to_owned).collect(),
             early,
         }
     }

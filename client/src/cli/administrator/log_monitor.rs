@@ -137,10 +137,8 @@ impl LogMonitor {
         let logs = self.valid_logs().await?;
         let (election, record) = (self.election.as_ref()?, &mut self.record);
         let majority = current_report::majority(&self.connections, election);
-        let mut checkpoints: Vec<_> = logs
-            .iter()
-            .filter_map(|it| it.checkpoint.as_ref())
-            .collect();
+        let checkpoints = logs.iter().filter_map(|it| it.checkpoint.as_ref());
+        let mut checkpoints: Vec<_> = checkpoints.collect();
         checkpoints.sort_by_key(|it| std::cmp::Reverse(it.checkpoint().size));
         let newest = *checkpoints.get(majority.saturating_sub(1))?;
         let is_new = |log: &NodeLog| !record.directories.contains(&log.incarnation);
@@ -203,12 +201,8 @@ impl LogMonitor {
             pair.is_some_and(|(signed, election)| judge(signed, election).is_ok())
         };
         if !logs.iter().all(|log| is_valid(log, self.election.as_ref())) {
-            self.election = Some(
-                bundle::fetch(&self.connections, self.fingerprint)
-                    .await
-                    .ok()?
-                    .1,
-            );
+            let fetched = bundle::fetch(&self.connections, self.fingerprint).await;
+            self.election = Some(fetched.ok()?.1);
         }
         logs.retain(|log| is_valid(log, self.election.as_ref()));
         Some(logs)

@@ -93,10 +93,8 @@ impl PlanDrill {
     }
 
     fn write(&self, output: Output, log: &VerifiedLog<'_>, players: &[Player]) -> Outcome<Drill> {
-        let (rules, roster) = (
-            &require_some(log.view.rules())?,
-            &require_some(log.view.roster())?,
-        );
+        let rules = &require_some(log.view.rules())?;
+        let roster = &require_some(log.view.roster())?;
         let [a, b, c, d, ..] = SystemRandom.id();
         let seed = self
             .seed

@@ -22,11 +22,8 @@ pub(super) fn clear_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()
     folder.mark_undone(START_STEP)?;
     for file in folder.list("outbox") {
         let name = file.strip_suffix(".note");
-        if !settings
-            .kept_acts
-            .iter()
-            .any(|it| Some(it.as_str()) == name)
-        {
+        let is_kept = |kept: &String| Some(kept.as_str()) == name;
+        if !settings.kept_acts.iter().any(is_kept) {
             folder.remove(&format!("outbox/{file}"))?;
         }
     }

@@ -67,6 +67,7 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: M
         let key = Passphrases::default().signer(output, &rehearsal.folder.path(&name));
         key.map(|key| chair::page_of(&pages, &key, fingerprint))
     };
+    let health = proxy.public_address(rehearsal.settings.ports.health_address());
     let welcome = Welcome {
         folder: rehearsal.folder.root().display().to_string(),
         fingerprint: fingerprint.to_string(),
@@ -78,10 +79,7 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: M
         later_cards: reissued.iter().map(ToString::to_string).collect(),
         pages,
         second_pages: second,
-        health: format!(
-            "http://{}/",
-            proxy.public_address(rehearsal.settings.ports.health_address())
-        ),
+        health: format!("http://{health}/"),
         manual: installed::manual().map(|page| page.display().to_string()),
     };
     output.result("tally.rehearsal/v1", &welcome, || {

@@ -27,10 +27,8 @@ impl SetupRun<'_> {
     /// Makes the chairs' keys and the unsigned versions, again if one of their inputs has changed.
     pub(super) fn draft(&self) -> Outcome<()> {
         let folder = &self.folder;
-        folder.write(
-            "election.toml",
-            plan_text(&self.answers, &self.answers.origin),
-        )?;
+        let plan = plan_text(&self.answers, &self.answers.origin);
+        folder.write("election.toml", plan)?;
         folder.run_once("chairs", &folder.read("roster.txt")?, || {
             self.output.say("making the chairs' keys");
             folder.remove("sealed")?;

@@ -91,12 +91,8 @@ impl Installer<'_> {
         if self.hosting.desk_networks.is_empty() {
             return Ok(self.doctor_step());
         }
-        let signed_step = self.run.with_signers(
-            self.doctor_step(),
-            Role::Admin,
-            1,
-            "to read the nodes' checks",
-        )?;
+        let (doctor, purpose) = (self.doctor_step(), "to read the nodes' checks");
+        let signed_step = self.run.with_signers(doctor, Role::Admin, 1, purpose)?;
         Ok(signed_step.unwrap_or_else(|| self.doctor_step()))
     }
 
