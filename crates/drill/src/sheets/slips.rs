@@ -132,7 +132,7 @@ impl Columns {
         let (last, awarded) = (&mut self.last, &mut self.awarded);
         match slip {
             Slip::PeopleJoined => {
-                edit_cell(pick_cell(last, random, 1..), |it| it + random.between(1, 9))
+                edit_cell(pick_cell(last, random, 1..), |it| it + random.between(1, 9));
             }
             Slip::GroupShrank => edit_cell(pick_cell(last, random, 2..), |it| {
                 it - random.between(1, it.min(6))

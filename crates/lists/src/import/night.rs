@@ -226,7 +226,7 @@ impl Night {
         let has_blank = |it: &Contest| it.has_blank.unwrap_or(blank_by_default);
         let form = self.contests_form_text(&Ballot {
             blank: contests.iter().any(has_blank),
-            ..default_ballot.clone()
+            ..default_ballot
         });
         let mut lines = vec![form.clone()];
         for contest in contests {

@@ -178,7 +178,7 @@ impl WorkbookGlobals {
                 metadata.hidden_columns.push((first, second));
             }
             NUMBER | SHORT_NUMBER => {
-                self.record_format((first, second), read_u16(body, 4), metadata)
+                self.record_format((first, second), read_u16(body, 4), metadata);
             }
             FORMULA => {
                 metadata.formulas.push((first, second));
