@@ -39,7 +39,7 @@ use ledger::{Fault, RuleLevel, View};
 use merkle::TreeSize;
 use note::UnixSeconds;
 use replica::Role;
-use replica::rocks::{FrozenTables, RocksState};
+use replica::rocks::{RocksState, TablesSnapshot};
 use telemetry::Metrics;
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
@@ -261,7 +261,7 @@ impl Core {
 
     /// Why consensus has stopped. A disk failure is reported as such, because the operator must act on it.
     pub(crate) fn stop_reason(&self, error: &replica::Error) -> StartError {
-        if let Some(reason) = self.disk.log.stopped() {
+        if let Some(reason) = self.disk.log.stop_reason() {
             return StartError::Disk(reason);
         }
         if self.replica.storage_failed() {
@@ -282,7 +282,7 @@ impl Core {
     /// Reads one consistent state on a thread that may block.
     pub(crate) fn read<T: Send + 'static>(
         self: &Arc<Self>,
-        work: impl FnOnce(&Self, &View<'_, FrozenTables<'_>>) -> Result<T, Fault> + Send + 'static,
+        work: impl FnOnce(&Self, &View<'_, TablesSnapshot<'_>>) -> Result<T, Fault> + Send + 'static,
     ) -> BoxFuture<'static, Result<T, ReadError>> {
         self.read_as(ReadFor::Node, work)
     }
@@ -291,7 +291,7 @@ impl Core {
     /// queries cannot take the threads that submissions need.
     pub(crate) fn read_public<T: Send + 'static>(
         self: &Arc<Self>,
-        work: impl FnOnce(&Self, &View<'_, FrozenTables<'_>>) -> Result<T, Fault> + Send + 'static,
+        work: impl FnOnce(&Self, &View<'_, TablesSnapshot<'_>>) -> Result<T, Fault> + Send + 'static,
     ) -> BoxFuture<'static, Result<T, ReadError>> {
         self.read_as(ReadFor::Public, work)
     }
@@ -301,7 +301,7 @@ impl Core {
     pub(crate) fn read_as<T: Send + 'static>(
         self: &Arc<Self>,
         reader: ReadFor,
-        work: impl FnOnce(&Self, &View<'_, FrozenTables<'_>>) -> Result<T, Fault> + Send + 'static,
+        work: impl FnOnce(&Self, &View<'_, TablesSnapshot<'_>>) -> Result<T, Fault> + Send + 'static,
     ) -> BoxFuture<'static, Result<T, ReadError>> {
         self.read_tables(reader, move |core, tables| work(core, &View::new(tables)))
     }
@@ -310,7 +310,7 @@ impl Core {
     pub(crate) fn read_tables<T: Send + 'static>(
         self: &Arc<Self>,
         reader: ReadFor,
-        work: impl FnOnce(&Self, &FrozenTables<'_>) -> Result<T, Fault> + Send + 'static,
+        work: impl FnOnce(&Self, &TablesSnapshot<'_>) -> Result<T, Fault> + Send + 'static,
     ) -> BoxFuture<'static, Result<T, ReadError>> {
         let core = Arc::clone(self);
         Box::pin(async move {
@@ -330,10 +330,10 @@ impl Core {
     /// waking another thread.
     pub(crate) fn read_inline<T>(
         &self,
-        work: impl FnOnce(&Self, &FrozenTables<'_>) -> Result<T, Fault>,
+        work: impl FnOnce(&Self, &TablesSnapshot<'_>) -> Result<T, Fault>,
     ) -> Result<T, Fault> {
         let state = self.replica.state();
-        let read = state.read_at_once(|tables| work(self, tables));
+        let read = state.read_snapshot(|tables| work(self, tables));
         read.inspect_err(|fault| self.fatal.set(StartError::Unreadable(fault.clone())))
     }
 

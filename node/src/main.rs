@@ -12,7 +12,7 @@ use node::process::installation::SavedBuilds;
 use node::start::service_manager;
 use node::{Environment, Node, StartError};
 use printable::journal::{self, Priority};
-use telemetry::logging::{self, Levels};
+use telemetry::logging::{self, FilterHandle};
 use telemetry::output::QueuedOutput;
 use telemetry::traces::Traces;
 use tokio::signal::unix::{Signal, SignalKind, signal};
@@ -219,7 +219,7 @@ fn filter(config: &Config) -> String {
 }
 
 /// Applies the log level from the configuration file. Other changes in the file need a restart.
-fn set_level(levels: &Levels, file: &Path) {
+fn set_level(levels: &FilterHandle, file: &Path) {
     let config = match Config::load(file) {
         Ok(config) => config,
         Err(error) => return tracing::error!(%error, "the log level is unchanged"),

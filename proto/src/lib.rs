@@ -22,7 +22,7 @@ pub mod warning;
 pub use generated::{log, raft, v1};
 
 /// The header or metadata by which a node that lacks a leaf says that the current log of a majority lacks it too.
-pub const CONFIRMED: &str = "tally-confirmed";
+pub const ABSENCE_CONFIRMED_HEADER: &str = "tally-confirmed";
 
 /// The message of the status for an unknown precinct. Released clients compare it.
 pub const NO_SUCH_UNIT: &str = "the roster has no such unit";

@@ -131,7 +131,7 @@ impl Step {
             }),
             Self::Read => repeat(rounds, || Leaf::parse_entry(note.bytes()).unwrap()),
             Self::Verify => {
-                let key = fixture.key(&testkit::Person::For(report.unit.clone(), caucus::Slot::A));
+                let key = fixture.key(&testkit::Person::Unit(report.unit.clone(), caucus::Slot::A));
                 let line = note.signatures().first().unwrap();
                 repeat(rounds, || {
                     assert!(key.verifier().verifies(note.text(), line));

@@ -8,8 +8,8 @@ use ledger::{Command as LedgerCommand, UnixMillis, View};
 use proto::v1;
 use proto::v1::submissions_client::SubmissionsClient;
 use proto::v1::submit_response::Result as Answer;
+use replica::interfaces::State as _;
 use replica::rocks::RocksState;
-use replica::seams::State as _;
 use serde_json::Value;
 use tests::metrics::metric;
 use tests::stage::Stage;
@@ -46,7 +46,7 @@ async fn start_stopped(stage: &Stage, ordinal: u64, reason: &str) {
     stage.cluster.stop(ordinal).await.unwrap();
     let folder = stage.cluster.folder(ordinal).unwrap();
     let file = store::DurableFile::new(folder.join("data/cosigning.stopped"));
-    file.replace_sealed(reason).unwrap();
+    file.replace_checksummed(reason).unwrap();
     stage.cluster.start_node(ordinal).unwrap();
     stage.cluster.caught_up(ordinal).await.unwrap();
 }

@@ -223,7 +223,7 @@ async fn receipts_that_wait_are_named_also_before_the_first() {
     for ordinal in [1, 2] {
         let stopped = stage.cluster.folder(ordinal).unwrap();
         let stopped = store::DurableFile::new(stopped.join("data/cosigning.stopped"));
-        stopped.replace_sealed("for this test\n").unwrap();
+        stopped.replace_checksummed("for this test\n").unwrap();
     }
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();

@@ -54,7 +54,7 @@ async fn old_copy_is_refused_after_a_change_of_leader() {
     let ([_, old, third], cluster) = (places(&stage).await, &stage.cluster);
     cluster.snapshot(&[old]).unwrap();
     let is_tested = async || {
-        let view = View::tested_within(&cluster.connections, 0).await;
+        let view = View::fetch_tested_within(&cluster.connections, 0).await;
         let passed = view.seen().filter(|it| it.says.path_works == Some(true));
         (passed.count() == 3).then_some(())
     };
@@ -117,7 +117,7 @@ async fn node_without_its_files_signs_nothing_and_is_not_safe_to_restart() {
         }
     }
     let has_handed_over = async || {
-        let view = View::tested(&cluster.connections).await;
+        let view = View::fetch_tested(&cluster.connections).await;
         faults::find(view.node(&id).ok()?.says, &[Cause::FilesDeleted])?;
         (view.leader().ok()?.says.node != id).then_some(view)
     };
@@ -143,11 +143,19 @@ async fn missing_leaf_is_confirmed_only_with_a_majority() {
     );
     let answer = client.follow(&path, &[]).await;
     assert_eq!(answer.status(), StatusCode::NOT_FOUND);
-    assert!(answer.headers().contains_key(proto::CONFIRMED));
+    assert!(
+        answer
+            .headers()
+            .contains_key(proto::ABSENCE_CONFIRMED_HEADER)
+    );
     for node in [leader, other] {
         stage.cluster.kill(node).await.unwrap();
     }
     let answer = client.follow(&path, &[]).await;
     assert_eq!(answer.status(), StatusCode::NOT_FOUND);
-    assert!(!answer.headers().contains_key(proto::CONFIRMED));
+    assert!(
+        !answer
+            .headers()
+            .contains_key(proto::ABSENCE_CONFIRMED_HEADER)
+    );
 }

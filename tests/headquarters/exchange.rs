@@ -3,7 +3,7 @@
 
 use headquarters::{Act, Mail, MailedImage, Queue, Role};
 use rustix::process::Signal;
-use testkit::{MailKind, MailServer, Trouble};
+use testkit::{MailFailure, MailProvider, MailServer};
 use tests::desks::Headquarters;
 use tests::process::NodeProcess;
 use tests::stage::Stage;
@@ -35,7 +35,7 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
     let place = place.await.unwrap();
     let unit = stage.unit(0).unwrap().0.to_string();
     let mails = (0..3).map(|number| mail(&unit, number).into_bytes());
-    let server = MailServer::start(MailKind::Exchange, "a-token", mails).unwrap();
+    let server = MailServer::start(MailProvider::Exchange, "a-token", mails).unwrap();
     let secrets = stage.folder();
     let tokens = format!(
         "token_url = \"http://{}/token\"\nclient_id = \"tally\"\nclient_secret = \"secret\"\n",
@@ -57,7 +57,7 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
         NodeProcess::spawn(tally.into_command().into(), &secrets.join("brought")).unwrap()
     };
 
-    server.fail("UID SEARCH", Trouble::Refuses("Server Unavailable. 15"));
+    server.fail("UID SEARCH", MailFailure::Refusal("Server Unavailable. 15"));
     let mut refused = bring(&["--once"]);
     assert!(!ended(&mut refused).await, "it reports no error");
     let said = refused.printed().unwrap();
@@ -123,7 +123,7 @@ async fn a_mail_beyond_the_limits_is_an_item_that_says_so() {
 
     let unit = stage.unit(0).unwrap().0;
     let mails = [mail(unit.as_str(), 0).into_bytes()];
-    let server = MailServer::start(MailKind::Gmail, "secret", mails).unwrap();
+    let server = MailServer::start(MailProvider::Gmail, "secret", mails).unwrap();
     let mailbox = format!("imap://sheets@127.0.0.1:{}", server.port);
     let card = written(stage.folder(), "card", &place.cards[0].code.to_string());
     let password = written(stage.folder(), "password", "secret");

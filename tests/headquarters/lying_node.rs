@@ -97,7 +97,7 @@ async fn a_node_cannot_act_or_sign_in_for_anybody() {
             session: SecretHash::of_session("another session"),
             station: station.clone(),
         },
-        Command::Vouched {
+        Command::VouchedSignIn {
             person: PersonNumber(1),
             session: SecretHash::of_session("another session"),
             station: station.clone(),
@@ -112,7 +112,7 @@ async fn a_node_cannot_act_or_sign_in_for_anybody() {
         assert!(is_refused, "{lie:?}: {answer:?}");
     }
     // A command that needs no proof is accepted from the same node.
-    let knock = Command::Knock {
+    let knock = Command::AskAdmission {
         session: SecretHash::of_session("a third session"),
         station,
         name: "Zoë".to_owned(),

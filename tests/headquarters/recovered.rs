@@ -8,7 +8,7 @@ use client_core::connection::Connections;
 use desk_client::{Desks, Session};
 use headquarters::{Queue, Role};
 use receipt::Election;
-use testkit::{MailKind, MailServer};
+use testkit::{MailProvider, MailServer};
 use tests::cluster::beside_this_program;
 use tests::desks::Headquarters;
 use tests::process::NodeProcess;
@@ -98,7 +98,7 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     // Two photographs arrive by mail, and one from a chair's page.
     let unit = stage.unit(0).unwrap().0;
     let mails = (0..2).map(|number| mail(unit.as_str(), number).into_bytes());
-    let server = MailServer::start(MailKind::Gmail, "secret", mails).unwrap();
+    let server = MailServer::start(MailProvider::Gmail, "secret", mails).unwrap();
     let mailbox = format!("imap://sheets@127.0.0.1:{}", server.port);
     let secrets = ["--password-file", &password, "--card-file", &card];
     let bring = [&["mailbox", "--once", &mailbox][..], &secrets].concat();

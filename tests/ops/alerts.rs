@@ -49,7 +49,7 @@ fn every_metric_asked_for_exists() {
         );
     }
     let exist: BTreeSet<&str> = written.into_iter().chain(exist).collect();
-    let asked = xtask::dashboards::metrics_named(&root).unwrap();
+    let asked = xtask::dashboards::referenced_metrics(&root).unwrap();
     assert!(asked.len() > 10, "{asked:?}");
     let missing: Vec<&String> = asked
         .iter()

@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use bytes::Bytes;
 use futures::stream::{BoxStream, StreamExt};
 use proto::raft::{self, snapshot_frame::Frame};
-use replica::seams::{AppendResponses, Peer, PeerFailure, SnapshotFrames};
+use replica::interfaces::{AppendResponses, Peer, PeerFailure, SnapshotFrames};
 
 use crate::large_loss::LargeLoss;
 use crate::place::Place;

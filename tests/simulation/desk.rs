@@ -11,11 +11,11 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use ledger::{Command, Outcome, UnixMillis, View};
 use merkle::{Hash, LeafIndex, TreeSize};
-use node::cosigning::cosigner::{self, Answer, Cosigner};
+use node::cosigning::cosigner::{self, Cosigner, SignOutcome};
 use note::{Checkpoint, SignatureLine, SignedCheckpoint, UnixSeconds};
 use receipt::UnverifiedReceipt;
 use replica::trace::Event;
-use replica::{Error, Observer, Receipts, Replica, Role, codec};
+use replica::{Error, Observer, ReceiptSource, Replica, Role, codec};
 use tokio::time::{sleep, timeout};
 use turmoil::net::{TcpListener, TcpStream};
 use witness::gate::Asked;
@@ -110,7 +110,11 @@ impl Desk {
         }
         if !request.work.is_empty() {
             let at = UnixMillis::new(self.place.clock_ms());
-            return match self.replica.propose_work(at, request.work.into()).await {
+            return match self
+                .replica
+                .propose_headquarters(at, request.work.into())
+                .await
+            {
                 Ok(answer) => Response {
                     worked: serde_json::to_vec(&answer).unwrap(),
                     ..Response::default()
@@ -152,7 +156,7 @@ impl Desk {
             Ok(outcome) => outcome,
             Err(response) => {
                 if !mutant("wait-not-told") {
-                    self.replica.note_unanswered_report();
+                    self.replica.record_unanswered_report();
                 }
                 return response;
             }
@@ -303,8 +307,8 @@ impl Desk {
         let tell = |event: &Event| self.tracer.on_event(event);
         let answer = self
             .cosigner
-            .consider(asked, durable, root_at, clocks, tell);
-        let Ok(Answer::Signed(line)) = answer else {
+            .sign_if_allowed(asked, durable, root_at, clocks, tell);
+        let Ok(SignOutcome::Signed(line)) = answer else {
             return declined;
         };
         self.look(TreeSize::new(head.size));
@@ -452,7 +456,7 @@ impl Desk {
     }
 }
 
-impl Receipts for Desk {
+impl ReceiptSource for Desk {
     fn checkpoint_size(&self) -> Option<u64> {
         Some(self.newest().get())
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use ledger::View;
 use merkle::{LeafIndex, TreeSize};
-use replica::seams::State as _;
+use replica::interfaces::State as _;
 use replica::{Replica, Role};
 
 use crate::promises::{Promise, Remains};

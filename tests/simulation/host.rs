@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use replica::seams::{Lane, Transport};
+use replica::interfaces::{Lane, Transport};
 use replica::{Error, PeerNode, Replica, ReplicaConfig, fetch_missing_state};
 
 use crate::damage::Damaging;
@@ -47,7 +47,7 @@ async fn run_node(
     config: ReplicaConfig,
 ) -> Result<Infallible, Box<dyn std::error::Error>> {
     let start = place.starts.fetch_add(1, Ordering::Relaxed) + 1;
-    // A short form of `node::directory::admitted`: a data directory is admitted before the cluster starts. A node that
+    // A short form of `node::directory::membership`: a data directory is admitted before the cluster starts. A node that
     // comes later with an empty one sends and receives nothing.
     if start == 1 {
         place.disk.admit();
@@ -114,7 +114,7 @@ async fn run_node(
     if stage.successor.is_some() {
         tokio::spawn(voters::follow_manifest(replica.clone(), stage));
     }
-    Err(replica.fatal().await.into())
+    Err(replica.wait_for_failure().await.into())
 }
 
 async fn obey(place: Place, replica: Replica<crate::sim::disk::SimState>) {

@@ -3,11 +3,11 @@
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
-use node::cosigning::cosigner::SealedFile;
+use node::cosigning::cosigner::ChecksummedFile;
 use prost::Message as _;
 use proto::raft;
 use replica::Replica;
-use replica::seams::Fact;
+use replica::interfaces::MetaKey;
 use replica::trace::Event;
 
 use crate::sim::disk::{SimDisk, SimState};
@@ -28,17 +28,17 @@ impl SimFile {
     }
 }
 
-impl SealedFile for SimFile {
-    fn read_sealed(&self) -> Result<Option<String>, store::Error> {
+impl ChecksummedFile for SimFile {
+    fn read_checksummed(&self) -> Result<Option<String>, store::Error> {
         Ok(self.text())
     }
 
-    fn replace_sealed(&self, text: &str) -> Result<(), store::Error> {
+    fn replace_checksummed(&self, text: &str) -> Result<(), store::Error> {
         *self.0.lock().unwrap() = Some(text.to_owned());
         Ok(())
     }
 
-    fn remove_sealed(&self) -> Result<(), store::Error> {
+    fn remove_checksummed(&self) -> Result<(), store::Error> {
         *self.0.lock().unwrap() = None;
         Ok(())
     }
@@ -168,7 +168,7 @@ impl Place {
 
     /// The term and the candidate of the vote on the disk.
     pub fn kept_vote(&self) -> Option<(u64, u64)> {
-        let vote = self.disk.kept_fact(Fact::Vote)?;
+        let vote = self.disk.kept_meta(MetaKey::Vote)?;
         let leader = raft::Vote::decode(vote).unwrap().leader?;
         Some((leader.term, leader.node))
     }
@@ -198,7 +198,7 @@ pub struct Tracer {
 }
 
 impl replica::Observer for Tracer {
-    fn applied(&self, _entries: usize, _took: std::time::Duration) {}
+    fn on_applied(&self, _entries: usize, _took: std::time::Duration) {}
 
     fn on_event(&self, event: &Event) {
         let place = &self.place;

@@ -69,7 +69,7 @@ async fn begin(crowd: &Crowd) -> bool {
             signing: None,
         }],
     };
-    let registrar = fixture.key(&Person::Of(receipt::leaf::Role::Registrar, 1));
+    let registrar = fixture.key(&Person::Staff(receipt::leaf::Role::Registrar, 1));
     let note = signed(&staff, &registrar);
     let sign_in = Command::SignIn {
         card: SecretHash::of_card(SECRET),
@@ -94,7 +94,7 @@ fn call(crowd: &Crowd) -> Command {
             caller: "the chair".to_owned(),
         },
     };
-    let chair = fixture.key(&Person::For(unit.clone(), Slot::A));
+    let chair = fixture.key(&Person::Unit(unit.clone(), Slot::A));
     let note = signed(&request, &chair);
     Command::Chair { note }
 }

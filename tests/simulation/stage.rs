@@ -187,7 +187,7 @@ impl Successor {
 
     fn note(&self, fixture: &Fixture) -> SignedNote {
         let text = self.content.text();
-        let authority = (1..=2).map(|number| fixture.key(&Person::Of(Role::Authority, number)));
+        let authority = (1..=2).map(|number| fixture.key(&Person::Staff(Role::Authority, number)));
         SignedNote::assemble(&text, authority.map(|key| key.sign(&text)).collect()).unwrap()
     }
 }

@@ -49,7 +49,7 @@ async fn step(replica: &Replica<SimState>, stage: &SimulationStage) -> Result<()
     match next_voters(&node_status(&status), &nodes) {
         Some(voters) => {
             replica
-                .change_voters(expected, voters, FormerVoter::Leaves)
+                .change_voters(expected, voters, FormerVoter::Remove)
                 .await
         }
         None => Ok(()),

@@ -42,7 +42,7 @@ struct Cli {
     #[arg(long, short, global = true)]
     quiet: bool,
     #[command(subcommand)]
-    verb: TallyCommand,
+    command: TallyCommand,
 }
 
 /// The longest line of a help text.
@@ -86,7 +86,7 @@ enum TallyCommand {
     #[command(subcommand)]
     Drill(guided::DrillCommand),
     #[command(subcommand)]
-    Election(guided::SetupOrStep),
+    Election(guided::ElectionSubcommand),
     #[command(subcommand)]
     Cert(administrator::cert::CertCommand),
     #[command(subcommand)]
@@ -165,7 +165,7 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
         quiet: cli.quiet,
         is_step: false,
     };
-    match dispatch(cli.verb, output) {
+    match dispatch(cli.command, output) {
         Ok(exit) => exit.into(),
         Err(failure) => {
             output.failure(&failure);

@@ -153,19 +153,19 @@ fn check(rules: &Rules, id: &str, name: &str, (paper, left, top): (pdf::Paper, f
         county: roster.counties().next(),
         figures: Some(&figures),
         blot: None,
-        pages: None,
+        site_url: None,
     };
     let printed = pdf::sheets(paper, &election, &[sheet]).unwrap();
     std::fs::write(stage.path("s.pdf"), printed.pdf).unwrap();
     let fingerprint = stage.text("e/fingerprint.txt").replace('-', "");
     let mut read = Vec::new();
-    for page in 1..=printed.pages {
+    for page in 1..=printed.page_count {
         let (code, words) = (scan(&stage, page), words(&stage, page, (left, top)));
         assert_eq!(
             [&code[0], &code[1], &code[3]],
             ["TALLY1", fingerprint.split_at(8).0, id]
         );
-        assert!(code[2].starts_with(&format!("{page:02}{:02}", printed.pages)));
+        assert!(code[2].starts_with(&format!("{page:02}{:02}", printed.page_count)));
         let text_in = |edges| -> String {
             let inside = words.iter().filter(|word| overlap(word.0, edges));
             inside.map(|word| word.1.as_str()).collect()
@@ -186,7 +186,7 @@ fn check(rules: &Rules, id: &str, name: &str, (paper, left, top): (pdf::Paper, f
     }
     assert_eq!(read.len(), rules.cells().count());
     assert_eq!(Worksheet::new(read, Vec::new()), figures);
-    printed.pages
+    printed.page_count
 }
 
 #[test]
@@ -271,7 +271,7 @@ fn check_contests(text: &str, place: &str) -> Vec<String> {
     let printed = pdf::sheets(LETTER.0, &election, &[sheet]).unwrap();
     std::fs::write(stage.path("s.pdf"), printed.pdf).unwrap();
     let (all, mut seen, mut first_rows) = (contest_rows(rules), 0, Vec::new());
-    for page in 1..=printed.pages {
+    for page in 1..=printed.page_count {
         let (code, words) = (
             scan(&stage, page),
             words(&stage, page, (LETTER.1, LETTER.2)),

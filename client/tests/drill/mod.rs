@@ -8,7 +8,7 @@ mod scores;
 
 use caucus::{Roster, Rules, Unit, Worksheet};
 use drill::sheets::generate;
-use drill::{Amounts, Plan, Planner, Player};
+use drill::{Plan, Planner, Player, Workload};
 
 fn generated(seed: u64, rules: &Rules, roster: &Roster) -> Vec<(Unit, Worksheet)> {
     generate(seed, rules, roster.units().cloned().collect()).unwrap()
@@ -20,7 +20,7 @@ fn plan_of(seed: u64, rules: &Rules, sheets: &[(Unit, Worksheet)], can_photograp
         name: "Ana".to_owned(),
         phone: "515 555 0101".to_owned(),
     }];
-    let mut amounts = Amounts::usual(sheets.len());
+    let mut amounts = Workload::usual(sheets.len());
     amounts.photographs *= usize::from(can_photograph);
     Planner {
         rules,

@@ -36,7 +36,7 @@ pub(super) fn check(rules: &Rules, plan: &Plan) {
             "{part:?}"
         );
         let has_source =
-            part.player.is_some() || part.photograph.is_some() && part.blot().is_none();
+            part.player.is_some() || part.photograph.is_some() && part.blotted_cell().is_none();
         let Channel::Page { typed, .. } = &part.channel else {
             assert!(has_source, "{part:?}");
             continue;

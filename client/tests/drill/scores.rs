@@ -53,7 +53,7 @@ impl Played {
                 Slot::S
             };
             let note =
-                leaf.map(|leaf| fixture.sign(&leaf, &[Person::For(step.unit.clone(), slot)]));
+                leaf.map(|leaf| fixture.sign(&leaf, &[Person::Unit(step.unit.clone(), slot)]));
             last.extend(note.as_ref().map(|note| (step.unit, (1, note.leaf_hash()))));
             let leaf = note.is_some().then(|| notes.len().try_into().unwrap());
             journal
@@ -68,7 +68,7 @@ impl Played {
         .unwrap();
         for act in acts {
             let bytes = fixture
-                .sign(&act, &[1, 2].map(|n| Person::Of(Role::Publisher, n)))
+                .sign(&act, &[1, 2].map(|n| Person::Staff(Role::Publisher, n)))
                 .bytes()
                 .to_vec();
             let command = ledger::Command {
@@ -240,7 +240,7 @@ fn score_with_contests_checks_the_totals_and_the_leader_of_each() {
     let wrong_totals = |records: &Records| {
         let checks = ids.iter().zip(&exports);
         let checks = checks.map(|(id, csv)| TotalsCheck::for_contest(records, *id, csv.as_bytes()));
-        checks.reduce(TotalsCheck::and).unwrap().differences
+        checks.reduce(TotalsCheck::merge).unwrap().differences
     };
     assert_eq!(wrong_totals(&played.records), [""; 0]);
 

@@ -54,7 +54,7 @@ impl Replaced {
             manifest: third.text_hash(),
             reason: StatedReason::parse("n3 burnt").unwrap(),
         });
-        let admins = [1, 2].map(|number| Person::Of(Role::Admin, number));
+        let admins = [1, 2].map(|number| Person::Staff(Role::Admin, number));
         let activate = self.fixture.sign(&activate, &admins);
         let mut leaves = vec![first.bytes().to_vec(), report(0), second.bytes().to_vec()];
         if activated {
@@ -95,7 +95,7 @@ fn signed(fixture: &Fixture, mut next: Manifest, bundle: &mut Bundle) -> (Manife
         let hash = sha256(policy.as_bytes());
         bundle.files.insert(hash, policy.into_bytes());
     }
-    let authority = [1, 2].map(|number| Person::Of(Role::Authority, number));
+    let authority = [1, 2].map(|number| Person::Staff(Role::Authority, number));
     let note = fixture.sign(&Leaf::from(next.clone()), &authority);
     bundle.manifests.push(BundledManifest {
         note: note.clone(),

@@ -440,7 +440,7 @@ impl<'f> Log<'f> {
 
     fn act(&mut self, role: Role, people: u8, leaf: impl FnOnce(Header) -> Leaf) -> LeafHash {
         let leaf = leaf(self.fixture.header(&self.size().to_string()));
-        let signers: Vec<Person> = (1..=people).map(|it| Person::Of(role, it)).collect();
+        let signers: Vec<Person> = (1..=people).map(|it| Person::Staff(role, it)).collect();
         self.push(&self.fixture.sign(&leaf, &signers))
     }
 

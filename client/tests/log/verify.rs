@@ -61,7 +61,7 @@ fn close(fixture: &Fixture) -> Vec<u8> {
         header: fixture.header("close"),
         reason: StatedReason::parse("every unit has reported").unwrap(),
     };
-    let publishers = [1, 2].map(|number| Person::Of(Role::Publisher, number));
+    let publishers = [1, 2].map(|number| Person::Staff(Role::Publisher, number));
     fixture
         .sign(&Leaf::Close(close), &publishers)
         .bytes()

@@ -36,7 +36,7 @@ impl Ledger {
             scope: Scope::All,
             reason: StatedReason::parse("show").unwrap(),
         });
-        let publish = fixture.sign(&publish, &[1, 2].map(|n| Person::Of(Role::Publisher, n)));
+        let publish = fixture.sign(&publish, &[1, 2].map(|n| Person::Staff(Role::Publisher, n)));
         let mut ledger = Self {
             fixture,
             state: memory,

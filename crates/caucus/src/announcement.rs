@@ -53,12 +53,12 @@ impl OpenReason {
 
 impl Ranking {
     /// The words while the count runs.
-    pub fn words_so_far(&self) -> Vec<Sentence> {
+    pub fn interim_sentences(&self) -> Vec<Sentence> {
         self.unofficial_sentences(("passing", "Passing so far"), ("failing", "Failing so far"))
     }
 
     /// The words for figures that differ from the certified ones. `precincts` are those that have changed.
-    pub fn words_of_correction(&self, precincts: &[String]) -> Vec<Sentence> {
+    pub fn correction_sentences(&self, precincts: &[String]) -> Vec<Sentence> {
         const MAX_NAMED: usize = 3;
         let count = with_commas(&precincts.len());
         let (cause, names) = match precincts.len() {
@@ -112,7 +112,7 @@ impl Ranking {
             let text = "This count does not decide the contest";
             sentences.push(Sentence::plain("partial", text));
         }
-        sentences.extend(self.words_of_delegates(false));
+        sentences.extend(self.delegate_sentences(false));
         sentences
     }
 
@@ -137,10 +137,10 @@ impl Ranking {
     }
 
     /// The words for certified figures: who is elected or what has passed, and what the party must still settle.
-    pub fn final_words(&self) -> Vec<Sentence> {
+    pub fn final_sentences(&self) -> Vec<Sentence> {
         let winners = self.winners();
         if winners.is_in_doubt {
-            return self.words_so_far();
+            return self.interim_sentences();
         }
         if self.first().0.is_empty() && self.write_ins() == 0 {
             return vec![Sentence::plain("none_reported", "No votes were reported")];
@@ -160,13 +160,13 @@ impl Ranking {
                 self.margin_sentence()
                     .unwrap_or_else(|| self.lead_sentence())
             });
-            let sentences = self.words_of_delegates(true);
+            let sentences = self.delegate_sentences(true);
             return sentences.into_iter().chain(lead).collect();
         }
         if !self.elects() {
             return self.most_votes_sentences();
         }
-        let elected = self.among(&winners.elected);
+        let elected = self.candidates_among(&winners.elected);
         let names = self.join_names(elected.clone(), "and");
         let (kind, text) = match (winners.elected.len(), self.method().seats()) {
             (0, _) => ("nobody_elected", "Nobody is elected".to_string()),
@@ -185,13 +185,14 @@ impl Ranking {
     }
 
     /// The first of the final words, for an outcome that has changed since.
-    pub fn words_of_certified(&self) -> Vec<Sentence> {
-        let mut sentences = self.final_words();
+    pub fn certified_title(&self) -> Vec<Sentence> {
+        let mut sentences = self.final_sentences();
         sentences.truncate(1);
         for title in &mut sentences {
             title.text = match title.kind {
                 "elected" => {
-                    let names = self.join_names(self.among(&self.winners().elected), "and");
+                    let names =
+                        self.join_names(self.candidates_among(&self.winners().elected), "and");
                     format!("Certified: {names} elected")
                 }
                 _ => format!("Certified: {}", title.text),
@@ -201,7 +202,7 @@ impl Ranking {
     }
 
     fn most_votes_sentences(&self) -> Vec<Sentence> {
-        let mut sentences = self.words_so_far();
+        let mut sentences = self.interim_sentences();
         if let Some(title) = self.most_votes_title() {
             let margin = self
                 .margin_sentence()
@@ -280,9 +281,14 @@ impl Ranking {
     fn vacancy_causes(&self, winners: &Winners) -> Vec<Sentence> {
         let mut causes = Vec::new();
         let mut add = |kind, ids: &BTreeSet<GroupId>, number: String, text: String| {
-            causes.push(Sentence::new(kind, self.among(ids), number, text));
+            causes.push(Sentence::new(
+                kind,
+                self.candidates_among(ids),
+                number,
+                text,
+            ));
         };
-        let names = |ids, conjunction| self.join_names(self.among(ids), conjunction);
+        let names = |ids, conjunction| self.join_names(self.candidates_among(ids), conjunction);
         if !winners.tied.is_empty() {
             let names = names(&winners.tied, "and");
             let text = format!("{names} are tied. The party must break the tie");
@@ -343,7 +349,7 @@ impl Ranking {
     }
 
     /// The candidates with these ids, the best first.
-    pub fn among<'r>(
+    pub fn candidates_among<'r>(
         &'r self,
         ids: &'r BTreeSet<GroupId>,
     ) -> impl Iterator<Item = &'r Line> + Clone {
@@ -379,7 +385,7 @@ impl Sentence {
     }
 
     /// Says that figures have changed since the certification, but not the outcome.
-    pub fn outcome_stands() -> Self {
+    pub fn outcome_unchanged() -> Self {
         let text = "The corrections since the certification do not change this outcome";
         Self::plain("outcome_stands", text)
     }

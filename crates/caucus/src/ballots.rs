@@ -81,7 +81,7 @@ impl Rules {
     }
 
     /// Whether the base of this count's threshold is a number of the room, such as the ballots.
-    pub fn has_base_of_room(&self) -> bool {
+    pub fn has_ballot_base(&self) -> bool {
         let threshold = self.method().effective().needs();
         threshold.is_some_and(|it| it.base != Base::Votes)
     }
@@ -89,7 +89,7 @@ impl Rules {
     /// Whether a sheet would add more ballots to the base than people may vote there. No finding checks that.
     pub fn has_base_above_voters(&self, unit: &Unit, sheet: &Worksheet) -> bool {
         let ballots = self.base_terms_of(sheet).gross;
-        self.has_base_of_room() && unit.size().is_some_and(|voters| ballots > voters)
+        self.has_ballot_base() && unit.size().is_some_and(|voters| ballots > voters)
     }
 
     pub(crate) fn base_terms_of(&self, sheet: &Worksheet) -> BaseTerms {

@@ -31,7 +31,7 @@ impl Ranking {
     pub fn headline(&self) -> Vec<Sentence> {
         let mut sentences =
             self.leader_sentences(|line| Vec::from_iter(self.threshold_verdict(line)));
-        sentences.extend(self.words_of_delegates(false));
+        sentences.extend(self.delegate_sentences(false));
         sentences
     }
 

@@ -24,7 +24,7 @@ enum OpenSeatCause<'d> {
 
 impl Ranking {
     /// Who has how many delegates, and which are open. Empty without delegates, and without a vote.
-    pub fn words_of_delegates(&self, is_final: bool) -> Vec<Sentence> {
+    pub fn delegate_sentences(&self, is_final: bool) -> Vec<Sentence> {
         let Some(apportionment) = self
             .apportionment
             .as_ref()

@@ -138,15 +138,15 @@ impl Ranking {
     }
 
     /// The ranking of a whole contest with its national delegates. The `doubted` sheets are as in
-    /// [`Self::doubting_sheets`].
+    /// [`Self::with_doubtful_sheets`].
     pub fn of_contest<'s>(
         (part, roster): (&Rules, &Roster),
         results: &Results,
         withdrawn: &[GroupId],
         doubted: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, &'s Worksheet)> + Clone,
     ) -> Option<Self> {
-        let mut ranking =
-            Self::of(part, &results.statewide, withdrawn)?.doubting_sheets(part, doubted.clone());
+        let mut ranking = Self::of(part, &results.statewide, withdrawn)?
+            .with_doubtful_sheets(part, doubted.clone());
         if let Some(apportionment) = part
             .delegation()
             .and_then(|_| Apportionment::new(part, results))
@@ -226,9 +226,9 @@ impl Ranking {
         Some(ranking)
     }
 
-    /// As [`Self::doubting_sheets`], with each sheet's [base](Rules::base_of).
+    /// As [`Self::with_doubtful_sheets`], with each sheet's [base](Rules::base_of).
     #[must_use]
-    #[deprecated = "use `doubting_sheets`, which also takes a sheet with more blank ballots than ballots"]
+    #[deprecated = "use `with_doubtful_sheets`, which also takes a sheet with more blank ballots than ballots"]
     pub fn doubting<'s>(
         self,
         sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, u64)>,
@@ -240,7 +240,7 @@ impl Ranking {
     /// Takes sheets that are in the totals and cannot be right, each with its [worth](crate::unit_sdes). If the outcome
     /// differs without them, the headline names no leader.
     #[must_use]
-    pub fn doubting_sheets<'s>(
+    pub fn with_doubtful_sheets<'s>(
         self,
         part: &Rules,
         sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, &'s Worksheet)>,
@@ -335,7 +335,7 @@ impl Ranking {
         self.lines.iter().find(|it| it.place == place)
     }
 
-    /// The precincts whose impossible sheets decide a seat, see [`Self::doubting_sheets`].
+    /// The precincts whose impossible sheets decide a seat, see [`Self::with_doubtful_sheets`].
     pub fn being_checked(&self) -> &[Unit] {
         &self.being_checked
     }

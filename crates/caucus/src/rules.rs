@@ -252,7 +252,7 @@ impl Rules {
 
     fn terms(&self) -> ContestTerms {
         ContestTerms {
-            omitted: self.omitted(),
+            omitted: self.omitted_column(),
             method: self.method,
             delegation: self.delegation.clone(),
         }
@@ -279,7 +279,7 @@ impl Rules {
         let columns = match &cell.group {
             None => self.form.room.as_slice(),
             Some(group) if self.group(group).is_some() => &self.form.columns,
-            Some(contest) => self.numbers_in_row(contest),
+            Some(contest) => self.columns_in_row(contest),
         };
         columns.iter().any(|column| column.id == cell.column)
     }

@@ -244,7 +244,7 @@ impl RawWorksheet {
         let groups = rules.groups().iter().map(|it| (&it.id, form.columns()));
         let contests = rules.parts().filter_map(Rules::contest_row);
         let contests = contests.filter(|_| rules.has_contests());
-        for (id, columns) in groups.chain(contests.map(|(row, _)| (row, rules.numbers_in_row(row))))
+        for (id, columns) in groups.chain(contests.map(|(row, _)| (row, rules.columns_in_row(row))))
         {
             let row = self.groups.get(id.as_str()).unwrap_or(&empty);
             for column in columns {

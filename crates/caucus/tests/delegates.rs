@@ -264,7 +264,7 @@ fn final_words_name_the_delegates_and_what_is_left_to_settle() {
         ),
     ] {
         let ranking = ranking(lines, votes, &[]);
-        let words = with_full_stops(ranking.final_words());
+        let words = with_full_stops(ranking.final_sentences());
         assert!(words.starts_with(start), "{words}");
         assert_eq!(ranking.is_settled(), is_settled, "{words}");
     }

@@ -271,7 +271,7 @@ fn final_words_elect_nobody_where_the_party_must_settle() {
         );
         assert!(rules.to_string().contains(method));
         let ranking = ranking(&rules, &[&[9999, 0], votes].concat(), &withdrawn);
-        assert_eq!(with_full_stops(ranking.final_words()), words);
+        assert_eq!(with_full_stops(ranking.final_sentences()), words);
     }
 }
 
@@ -280,11 +280,11 @@ fn words_before_a_certification_name_a_partial_count_and_a_seat_that_a_correctio
     let (race, votes) = ("ash elm yew", &[9999, 0, 9, 5, 3]);
     let partial = rules("seats 2\npartial\n", race);
     assert_eq!(
-        with_full_stops(ranking(&partial, votes, &[]).words_so_far()),
+        with_full_stops(ranking(&partial, votes, &[]).interim_sentences()),
         "Most votes in this count: ash and elm. This count does not decide the contest."
     );
     let (whole, withdrawn) = (rules("seats 2\n", race), [GroupId::parse("elm").unwrap()]);
-    let words = with_full_stops(ranking(&whole, votes, &withdrawn).words_of_correction(&[]));
+    let words = with_full_stops(ranking(&whole, votes, &withdrawn).correction_sentences(&[]));
     assert!(
         words.ends_with("The party must settle who is elected instead."),
         "{words}"

@@ -52,7 +52,7 @@ fn ranking(case: &Value) -> Ranking {
     let (rules, empty) = (Rules::parse(&text).unwrap(), Worksheet::new([], Vec::new()));
     let ranking = Ranking::of(&rules, &rows, &withdrawn).unwrap();
     let ranking = ranking.omitting_reports(case["unpublished"] == true);
-    ranking.doubting_sheets(&rules, sheets.iter().map(|sheet| (&unit, sheet, &empty)))
+    ranking.with_doubtful_sheets(&rules, sheets.iter().map(|sheet| (&unit, sheet, &empty)))
 }
 
 #[test]

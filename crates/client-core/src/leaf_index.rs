@@ -48,7 +48,11 @@ async fn ask(channel: Channel, leaf: LeafHash) -> Result<Response<Option<u64>>, 
         Some(Answer::Pending(pending)) => Some(pending.leaf_index),
         Some(Answer::Unknown(_)) | None => None,
     };
-    if index.is_none() && !answer.metadata().contains_key(proto::CONFIRMED) {
+    if index.is_none()
+        && !answer
+            .metadata()
+            .contains_key(proto::ABSENCE_CONFIRMED_HEADER)
+    {
         return Err(Status::unavailable("it lacks the leaf, but may be behind"));
     }
     Ok(Response::new(index))

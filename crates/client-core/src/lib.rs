@@ -26,7 +26,7 @@ pub mod shell;
 pub mod submission;
 pub mod text_repair;
 
-pub use submission::client::{Client, check_receipt, verified};
+pub use submission::client::{Client, check_receipt, verify_receipt};
 pub use submission::{answer, attested, chair, connection, outbox, retry, sheet, typed};
 
 /// The build of the programs: the version and, in a package, the day and the commit. Nodes report it in

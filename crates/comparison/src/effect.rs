@@ -176,7 +176,7 @@ pub(super) fn ranking(
     let doubted: Vec<_> = doubted.collect();
     let doubted = doubted.iter().map(|(unit, sdes, it)| (*unit, sdes, *it));
     let ranking = Ranking::of(rules, &rows, &published.withdrawn);
-    Ok(ranking.map(|it| it.doubting_sheets(rules, doubted)))
+    Ok(ranking.map(|it| it.with_doubtful_sheets(rules, doubted)))
 }
 
 impl Lead {

@@ -23,7 +23,7 @@ use crate::error::{FolderError, unreadable, unwritable};
 use crate::photograph::{Album, photograph};
 
 /// The file with the [`SavedPlan`].
-pub const PLAN: &str = "plan.json";
+pub const PLAN_FILE: &str = "plan.json";
 /// The file with the players' numbers, for `tally headquarters chairs`.
 pub const CHAIRS_LIST: &str = "chairs.csv";
 const JOURNAL_FILE: &str = "journal.jsonl";
@@ -71,14 +71,14 @@ pub struct Drill {
 
 impl Drill {
     /// A file's path as a word of a command.
-    pub fn quoted(&self, name: &str) -> String {
+    pub fn quoted_path(&self, name: &str) -> String {
         shell::path(self.folder.join(name))
     }
 
     /// Writes the plan. Call it last, so that a folder with a plan is complete.
     pub fn save(&self) -> Result<(), FolderError> {
         let json = serde_json::to_vec_pretty(&self.saved).map_err(unwritable(&self.folder))?;
-        self.write(PLAN, &json)
+        self.write(PLAN_FILE, &json)
     }
 
     /// Writes a document as a PDF on the plan's paper.
@@ -103,7 +103,13 @@ impl Drill {
                 continue;
             };
             let (unit, paper) = (&unit_plan.unit, &unit_plan.paper);
-            let pages = photograph(election, Some(unit), paper, unit_plan.blot(), degrees);
+            let pages = photograph(
+                election,
+                Some(unit),
+                paper,
+                unit_plan.blotted_cell(),
+                degrees,
+            );
             for (number, page) in (1..).zip(pages.map_err(FolderError::Photograph)?) {
                 let name = format!("photographs/{}.{number}.jpg", unit.id);
                 self.write(&name, &page)?;
@@ -151,7 +157,7 @@ impl Drill {
             for path in &paths {
                 File::open(path).map_err(|error| FolderError::NoPhotograph(path.clone(), error))?;
             }
-            let unit = UnitId::parse(unit).map_err(unreadable(&self.folder.join(PLAN)))?;
+            let unit = UnitId::parse(unit).map_err(unreadable(&self.folder.join(PLAN_FILE)))?;
             album.0.insert(unit, paths);
         }
         Ok(album)

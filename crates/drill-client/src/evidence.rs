@@ -13,7 +13,7 @@ use crate::records::{check_receipts, reported_by_others};
 
 /// What the log is compared with. It is read in this order and before the log, so a running drill cannot overtake it.
 #[derive(Debug)]
-pub struct Evidence {
+pub struct ScoreInputs {
     /// What the drill has done.
     pub journal: Journal,
     /// Its notes and their receipts.
@@ -22,7 +22,7 @@ pub struct Evidence {
     pub exports: Vec<(v1::ExportHead, Vec<u8>)>,
 }
 
-impl Evidence {
+impl ScoreInputs {
     /// Removes from `records` the units that others have reported, and scores the rest. `None` if the outbox lacks
     /// receipts that the journal names.
     pub fn score(
@@ -52,6 +52,6 @@ impl Evidence {
             let file = files.find(|(head, _)| ContestId::parse(&head.contest) == contest);
             TotalsCheck::for_contest(records, contest, file.map_or(&[], |(_, csv)| csv))
         });
-        checks.reduce(TotalsCheck::and)
+        checks.reduce(TotalsCheck::merge)
     }
 }

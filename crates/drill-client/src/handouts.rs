@@ -13,7 +13,7 @@ use crate::units::TelephoneCodes;
 use crate::words::{self, format_clock, unit_label};
 
 /// The file with the timetable and the answers.
-pub const LEADER: &str = "leader.pdf";
+pub const LEADER_PDF: &str = "leader.pdf";
 /// The file with the figures that players read on the telephone.
 pub const CALLERS_PDF: &str = "callers.pdf";
 
@@ -58,7 +58,7 @@ impl Handouts<'_> {
         const FOOTER: &str = "Do not show this to headquarters. All figures are for practice.";
         let drill = self.drill;
         let blocks = [self.timetable(), self.answers()].concat();
-        drill.write_pdf(LEADER, &document(FOOTER, blocks))?;
+        drill.write_pdf(LEADER_PDF, &document(FOOTER, blocks))?;
         let units = drill.saved.plan.units.iter();
         let calls = units.filter_map(|entry| Some((entry.player.as_ref()?, entry)));
         let mut calls: Vec<_> = calls.collect();
@@ -183,7 +183,7 @@ impl Handouts<'_> {
             ),
         ];
         blocks.extend((1..).zip(codes).map(|(number, code)| {
-            let code = pdf::in_threes(&code.to_string());
+            let code = pdf::split_in_threes(&code.to_string());
             Block::Heading(format!("Telephone code {number}: {code}"))
         }));
         blocks.extend(figure_blocks(self.rules.of_unit(&entry.unit), &entry.paper));
@@ -203,7 +203,7 @@ fn figure_blocks(rules: &Rules, paper: &Worksheet) -> Vec<Block> {
         blocks.extend(contest.map(|contest| Block::Heading(contest.name.clone())));
         blocks.push(candidate_table(part, paper));
         let row = contest.map(|contest| contest.id.row());
-        blocks.extend(part.own_numbers().iter().map(|it| line(it, row.as_ref())));
+        blocks.extend(part.each_columns().iter().map(|it| line(it, row.as_ref())));
     }
     blocks
 }

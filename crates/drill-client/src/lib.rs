@@ -18,10 +18,10 @@ mod units;
 pub mod words;
 
 pub use chairs::{Answer, Chairs, Pace, PlayedStep};
-pub use drill_folder::{CHAIRS_LIST, Drill, JournalWriter, PLAN, PlanFormat, SavedPlan};
+pub use drill_folder::{CHAIRS_LIST, Drill, JournalWriter, PLAN_FILE, PlanFormat, SavedPlan};
 pub use error::{Error, FolderError};
-pub use evidence::Evidence;
-pub use handouts::{CALLERS_PDF, Handouts, LEADER};
+pub use evidence::ScoreInputs;
+pub use handouts::{CALLERS_PDF, Handouts, LEADER_PDF};
 pub use notes::{deliver, leaf_of};
 pub use photograph::{Album, can_photograph, photograph};
 pub use played_units::{PLAYED_FILE, mark_played};

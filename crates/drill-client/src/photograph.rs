@@ -72,11 +72,11 @@ pub fn photograph(
         county: area.and_then(|area| election.latest().roster().county(&area.parse().ok()?)),
         figures: Some(figures),
         blot,
-        pages: None,
+        site_url: None,
     };
     let printed = pdf::sheets(Paper::Letter, election, &[sheet]).map_err(io::Error::other)?;
     let header = format!("P6\n{} {}\n255\n", PAGE_PX.0, PAGE_PX.1);
-    let pages = (1..=printed.pages).map(|number| {
+    let pages = (1..=printed.page_count).map(|number| {
         let arguments = ["-f", &number.to_string(), "-r", "100", "-"];
         let page = run_poppler("pdftoppm", &arguments, &printed.pdf)?;
         let pixels = page.strip_prefix(header.as_bytes());

@@ -67,15 +67,18 @@ impl ScorePage<'_> {
         if !self.score.kinds.is_empty() {
             lines.push(format!("\n{}\n {LEGEND}", table(HEADER, self.rows())));
         }
-        lines.push(format!("\nTo print: {}", self.drill.quoted(SCORE_FILE)));
+        lines.push(format!(
+            "\nTo print: {}",
+            self.drill.quoted_path(SCORE_FILE)
+        ));
         lines.join("\n")
     }
 
     /// Writes one page into the drill's folder, with as many misses as fit.
-    pub fn print(&self) -> Result<(), FolderError> {
+    pub fn write_pdf(&self) -> Result<(), FolderError> {
         let mut drafts = (1..=MAX_MISSES).rev().map(|misses| self.build_page(misses));
         let page = drafts
-            .find(|draft| draft.pages(self.drill.saved.paper) == 1)
+            .find(|draft| draft.page_count(self.drill.saved.paper) == 1)
             .unwrap_or_else(|| self.build_page(0));
         self.drill.write_pdf(SCORE_FILE, &page)
     }

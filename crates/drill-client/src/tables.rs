@@ -20,7 +20,7 @@ const MAX_NAME_LEN: usize = 40;
 pub type TrueSheets = BTreeMap<UnitId, Worksheet>;
 
 /// The player of each row, or the row's problem.
-pub fn players(table: &Table, columns: &Columns) -> Vec<Result<Player, String>> {
+pub fn read_players(table: &Table, columns: &Columns) -> Vec<Result<Player, String>> {
     let player = |row: Row<'_>| {
         let phone = columns.text(row, Phone);
         let name_column = columns.place(Chair).or_else(|| columns.place(Name));
@@ -46,16 +46,16 @@ pub fn players(table: &Table, columns: &Columns) -> Vec<Result<Player, String>> 
     table.rows().map(player).collect()
 }
 
-/// The precincts of a text that has nothing but their ids. Try this before [`precincts`]: in a table, an id such as
+/// The precincts of a text that has nothing but their ids. Try this before [`read_precincts`]: in a table, an id such as
 /// `precinct-1` on the first line would be taken for a heading.
-pub fn bare_ids(text: &str, roster: &Roster) -> Option<BTreeSet<UnitId>> {
+pub fn parse_bare_ids(text: &str, roster: &Roster) -> Option<BTreeSet<UnitId>> {
     let ids = text.split_whitespace().map(|word| id_in(roster, word));
     ids.collect::<Option<BTreeSet<_>>>()
         .filter(|ids| !ids.is_empty())
 }
 
 /// The precinct of each row, or the row's problem. A row of sums has no precinct.
-pub fn precincts(
+pub fn read_precincts(
     table: &Table,
     columns: &Columns,
     roster: &Roster,
@@ -78,7 +78,7 @@ fn id_in(roster: &Roster, text: &str) -> Option<UnitId> {
 }
 
 /// The sheets in a table of figures, which is read as by `tally compare`, and the columns and lines that were left out.
-pub fn true_sheets(
+pub fn read_true_sheets(
     table: &Table,
     headings: &Headings,
     rules: &Rules,

@@ -19,6 +19,6 @@ pub mod sheets;
 
 pub use journal::{Event, Journal, JournalEntry, Outage, StepResult};
 pub use plan::{Channel, Mistake, Photograph, Plan, Player, UnitPlan};
-pub use planner::{Amounts, Planner, TooFewUnits};
+pub use planner::{Planner, TooFewUnits, Workload};
 pub use random::Random;
 pub use script::{Action, Step};

@@ -132,7 +132,7 @@ impl Plan {
 
 impl UnitPlan {
     /// The cell under the blot: the largest figure of a candidate.
-    pub fn blot(&self) -> Option<&Cell> {
+    pub fn blotted_cell(&self) -> Option<&Cell> {
         let cells = self.paper.cells().iter();
         let cells = cells.filter(|(cell, _)| cell.group.is_some());
         let (cell, _) = cells.max_by_key(|(_, number)| *number)?;

@@ -11,7 +11,7 @@ const FREQUENCIES: [u64; 6] = [20, 4, 1, 1, 2, 2];
 
 /// How many units cause work at headquarters. No unit is in two of these counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Amounts {
+pub struct Workload {
     /// Units with a planted mistake.
     pub mistakes: usize,
     /// Units that ask to be called.
@@ -20,7 +20,7 @@ pub struct Amounts {
     pub photographs: usize,
 }
 
-impl Amounts {
+impl Workload {
     /// One unit in six has a mistake, as in Iowa in 2020. Its 1,765 units get about 40 calls and 100 photographs.
     pub const fn usual(units: usize) -> Self {
         Self {
@@ -57,7 +57,7 @@ impl Amounts {
 #[derive(Debug, thiserror::Error)]
 #[error("{} mistakes, {} calls and {} photographs need one precinct each, and the drill has {units}", amounts.mistakes, amounts.calls, amounts.photographs)]
 pub struct TooFewUnits {
-    amounts: Amounts,
+    amounts: Workload,
     units: usize,
 }
 
@@ -71,7 +71,7 @@ pub struct Planner<'a> {
     /// The length of the drill.
     pub minutes: u16,
     /// The work for headquarters.
-    pub amounts: Amounts,
+    pub amounts: Workload,
     /// The people who take calls in turn; at least one.
     pub players: &'a [Player],
     /// Whether photographs can be drawn. If not, the secretary and a player know the true sheet of a wrong report.
@@ -81,7 +81,7 @@ pub struct Planner<'a> {
 impl Planner<'_> {
     /// The plan for these true sheets, which are in the order of the roster.
     pub fn plan(&self, sheets: &[(Unit, Worksheet)]) -> Result<Plan, TooFewUnits> {
-        let Amounts {
+        let Workload {
             mistakes,
             calls,
             photographs,

@@ -121,7 +121,11 @@ impl Announcement {
             Winners::default()
         };
         let is_certified = wording.stage == "certified" && !winners.is_in_doubt;
-        let elected = || ranking.among(&winners.elected).filter(|_| ranking.elects());
+        let elected = || {
+            ranking
+                .candidates_among(&winners.elected)
+                .filter(|_| ranking.elects())
+        };
         Ok(Some(Self {
             stage: wording.stage,
             elected: elected().map(|it| it.group.to_string()).collect(),
@@ -199,7 +203,7 @@ impl Wording {
             Official::Unofficial => None,
             Official::Certified | Official::Withheld => {
                 (wording.stage, wording.sentences, wording.names_winners) =
-                    ("certified", ranking.final_words(), true);
+                    ("certified", ranking.final_sentences(), true);
                 return Ok(wording);
             }
             Official::Corrected => view.certification()?,
@@ -211,7 +215,7 @@ impl Wording {
         let Some((certified_ranking, changed_units)) =
             scenario.and_then(|(it, changed_units)| Some((it.ranking()?, changed_units)))
         else {
-            (wording.stage, wording.sentences) = ("counting", ranking.words_so_far());
+            (wording.stage, wording.sentences) = ("counting", ranking.interim_sentences());
             let revoked = view.revoked_certification()?;
             wording
                 .sentences
@@ -221,14 +225,16 @@ impl Wording {
         wording.stage = "corrected";
         wording.names_winners = certified_ranking.winners() == ranking.winners();
         if wording.names_winners {
-            wording.sentences = ranking.final_words();
+            wording.sentences = ranking.final_sentences();
             if !changed_units.is_empty() {
-                wording.sentences.push(caucus::Sentence::outcome_stands());
+                wording
+                    .sentences
+                    .push(caucus::Sentence::outcome_unchanged());
             }
         } else {
             let unit_names: Vec<String> = changed_units.into_iter().map(|unit| unit.name).collect();
-            wording.sentences = certified_ranking.words_of_certified();
-            wording.correction = ranking.words_of_correction(&unit_names);
+            wording.sentences = certified_ranking.certified_title();
+            wording.correction = ranking.correction_sentences(&unit_names);
         }
         Ok(wording)
     }

@@ -30,7 +30,7 @@ impl OpenPrecincts {
         let open_units =
             open_units.filter_map(|(id, reason)| Some((summary.roster.unit(id)?.clone(), *reason)));
         let mut open = BTreeMap::new();
-        for (unit, reason) in open_units.chain(view.questioned_units()?) {
+        for (unit, reason) in open_units.chain(view.unsettled_units()?) {
             if !open.contains_key(&unit.id) {
                 let is_shown = ![OpenReason::Missing, OpenReason::Unpublished].contains(&reason);
                 let sheet = is_shown

@@ -76,7 +76,7 @@ impl Summary {
             let is_impossible = is_shown && summary.is_impossible;
             let is_impossible = is_impossible && view.has_impossible_cells(summary.unit)?;
             progress.add_unit(summary.standing, is_shown, is_impossible);
-            let may_be_doubted = is_impossible || is_shown && rules.has_base_of_room();
+            let may_be_doubted = is_impossible || is_shown && rules.has_ballot_base();
             let is_doubted =
                 may_be_doubted && results.is_some() && view.is_in_doubt(summary.unit)?;
             if is_doubted {
@@ -168,7 +168,7 @@ impl Summary {
         let ranking = Ranking::of_area(&self.rules, rows, &self.withdrawn)?;
         let ranking = ranking.omitting_reports(self.progress.unpublished > 0);
         let doubted = self.doubted_sheets().filter(|(unit, ..)| is_inside(unit));
-        Some(ranking.doubting_sheets(&self.rules, doubted))
+        Some(ranking.with_doubtful_sheets(&self.rules, doubted))
     }
 
     fn doubted_sheets(

@@ -39,7 +39,11 @@ fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(Answer, Ch
 /// an entry of the log. A wrong PIN must, because it is counted.
 ///
 /// `clock` is the current time in Unix milliseconds, because the last command may be hours old.
-pub fn refusal<T: Tables>(tables: &T, clock: u64, bytes: &[u8]) -> Result<Option<Refusal>, Fault> {
+pub fn find_refusal<T: Tables>(
+    tables: &T,
+    clock: u64,
+    bytes: &[u8],
+) -> Result<Option<Refusal>, Fault> {
     let now = View::new(tables).last_time()?.get().max(clock);
     let (answer, changes) = apply_at(tables, now, bytes)?;
     Ok(match answer {
@@ -61,13 +65,13 @@ fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer
             station,
         } => rows.sign_in(&card, &pin, &session, station),
         Command::ProvenSignIn { note } => rows.sign_in_by_card(&note),
-        Command::ProvenTouch { text, touch } => rows.sign_in_by_touch(&text, &touch),
-        Command::Vouched {
+        Command::SecurityKeySignIn { text, touch } => rows.sign_in_by_touch(&text, &touch),
+        Command::VouchedSignIn {
             person,
             session,
             station,
         } => rows.sign_in_vouched(person, &session, station),
-        Command::Knock {
+        Command::AskAdmission {
             session,
             station,
             name,
@@ -93,7 +97,7 @@ fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer
         Command::Chairs { note } => rows.apply_chair_list(&note),
         Command::Forget { note } => rows.delete_personal_data(&note),
         Command::Scan { note } => rows.release_scan(&note),
-        Command::Stored { image } => rows.mark_stored(&image),
+        Command::ImageStored { image } => rows.mark_stored(&image),
         // [`apply`] handles this command before it gets here, because it creates its own rows.
         Command::ProvenAct { .. } => Err(Refusal::BadSignature.into()),
         Command::Act { session, act } => {

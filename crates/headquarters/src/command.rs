@@ -39,7 +39,8 @@ pub enum Command {
         note: String,
     },
     /// A person signs in with a security key, which has signed the SHA-256 of `text`.
-    ProvenTouch {
+    #[serde(rename = "proven_touch")]
+    SecurityKeySignIn {
         /// The text of a [`NewSession`](crate::NewSession).
         text: String,
         /// The security key's signature.
@@ -47,7 +48,8 @@ pub enum Command {
     },
     /// A person signs in with a security key that one node has checked. This is enough for people whose card is
     /// unproven.
-    Vouched {
+    #[serde(rename = "vouched")]
+    VouchedSignIn {
         /// The owner of the security key.
         person: PersonNumber,
         /// The new session.
@@ -56,7 +58,8 @@ pub enum Command {
         station: String,
     },
     /// A desk without a card asks a supervisor for admission.
-    Knock {
+    #[serde(rename = "knock")]
+    AskAdmission {
         /// The session that begins on admission.
         session: SecretHash,
         /// Name of the desk or tablet.
@@ -93,7 +96,8 @@ pub enum Command {
         note: String,
     },
     /// A majority of the nodes has an image on disk.
-    Stored {
+    #[serde(rename = "stored")]
+    ImageStored {
         /// Its SHA-256, in base64.
         image: String,
     },

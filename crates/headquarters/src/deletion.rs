@@ -55,7 +55,7 @@ impl<T: Tables> Rows<'_, T> {
             let why = format!("this was signed for the wrong deletion: sign for number {next}");
             return Err(Refusal::malformed(why).into());
         }
-        if let Some(why) = self.still_open()? {
+        if let Some(why) = self.deletion_blocker()? {
             return Err(Refusal::StillOpen { why }.into());
         }
         let mut kept_rows = self.keep_released_scans()?;
@@ -67,7 +67,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Why personal data may still be needed: the election has no `close` leaf, or a dispute has no answer.
-    pub(crate) fn still_open(&self) -> Result<Option<String>, Fault> {
+    pub(crate) fn deletion_blocker(&self) -> Result<Option<String>, Fault> {
         let ledger = self.ledger();
         if ledger.closed()?.is_none() {
             let why = "the election is open: two publishers end it with `tally close`";

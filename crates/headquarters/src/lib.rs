@@ -52,7 +52,7 @@ mod state;
 mod views;
 
 pub use answer::{Answer, Refusal};
-pub use apply::{apply, refusal};
+pub use apply::{apply, find_refusal};
 pub use calls::telephone_code::FoundCode;
 pub use chairs::messages::{Addressees, ChairMessage, MessageView, Messages, SentMessage};
 pub use chairs::phone_list::{CallOfChair, ChairContact, ChairList, ChairView, ListedChair};
@@ -60,7 +60,7 @@ pub use command::{Act, Command, Contact, Mail, MailedImage, NewCall};
 pub use deletion::Forget;
 pub use item_id::ItemId;
 pub use items::comments::CommentView;
-pub use people::pin::is_trivial;
+pub use people::pin::is_trivial_pin;
 pub use people::proof::{
     DeskKey, NewSession, SessionAct, SignInWith, card_key, session_key, signing_key,
 };
@@ -85,7 +85,7 @@ pub use state::secret::SecretHash;
 pub use state::security_key::{AddedKey, SecurityKey, Touch};
 pub use views::card_holders::{CardHolder, CardHolders};
 pub use views::desk::{
-    ChairsBoard, Desk, DeskRequest, ForgottenHere, Me, Offer, OfferedKey, SecurityKeyView,
+    ChairsOverview, Desk, DeskRequest, ForgottenHere, Me, Offer, OfferedKey, SecurityKeyView,
 };
 pub use views::forecast::{Forecast, Pace};
 pub use views::history::ItemOfUnit;
@@ -93,8 +93,8 @@ pub use views::item_view::{Difference, ItemView, QuestionView, RemarkView, Sheet
 pub use views::open_items::{ItemKind, OpenItem, WaitReason};
 pub use views::photographs::Photograph;
 pub use views::responses::{
-    ActRefusal, CallStatus, CodeLookup, EnteredReport, ListedScan, Machines, MessageToChair, Room,
-    ScanList, SheetNotes,
+    ActRefusal, CallStatus, CodeLookup, EnteredReport, ListedScan, MessageToChair, NodeCounts,
+    Overview, ScanList, SheetNotes,
 };
 
 /// The earlier name of [`DeskRequest`], which released functions of `client` take.

@@ -5,8 +5,8 @@ use xtask::openapi::{Schemas, compare_schemas, reference, requests, responses};
 
 use crate::readiness::{Findings, Readiness};
 use crate::{
-    ActRefusal, CallQuestion, CallStatus, ChairList, ChairMessage, ChairRequest, ChairsBoard,
-    CodeLookup, Desk, DeskKey, DeskRequest, Forget, ItemOfUnit, NewSession, Room, ScanList,
+    ActRefusal, CallQuestion, CallStatus, ChairList, ChairMessage, ChairRequest, ChairsOverview,
+    CodeLookup, Desk, DeskKey, DeskRequest, Forget, ItemOfUnit, NewSession, Overview, ScanList,
     ScanRelease, SessionAct, SheetNotes, Staff,
 };
 
@@ -33,7 +33,14 @@ fn openapi_file_describes_headquarters() {
         )>();
     });
     let responses = responses(|generator| {
-        generator.subschema_for::<(Desk, ItemOfUnit, ChairsBoard, Room, ScanList, SheetNotes)>();
+        generator.subschema_for::<(
+            Desk,
+            ItemOfUnit,
+            ChairsOverview,
+            Overview,
+            ScanList,
+            SheetNotes,
+        )>();
         generator.subschema_for::<crate::Photograph>();
         generator.subschema_for::<(CallStatus, CodeLookup, ActRefusal<'_>, Readiness)>();
     });

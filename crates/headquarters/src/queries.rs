@@ -156,7 +156,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// Whether headquarters was ever used.
-    pub fn is_open(&self) -> Result<bool, Fault> {
+    pub fn was_used(&self) -> Result<bool, Fault> {
         Ok(!self.rows.all(PEOPLE)?.is_empty() || self.rows.get(DELETIONS, "")?.is_some())
     }
 
@@ -216,7 +216,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let is_lost = |person: &Person| person.dismissed || person.lost_keys.iter().any(is_key);
         let is_own = |person: &Person| person.keys.iter().any(is_key);
         // A deletion also removes the record of lost cards, so only keys of cards made since then count.
-        let is_deleted = self.forgotten()?.is_some() && !person.as_ref().is_some_and(is_own);
+        let is_deleted = self.deletions()?.is_some() && !person.as_ref().is_some_and(is_own);
         Ok(is_deleted || person.as_ref().is_some_and(is_lost))
     }
 
@@ -258,7 +258,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// The names of the precincts that have a dispute without an answer, by their ids.
-    pub fn disputed(&self) -> Result<BTreeMap<String, String>, Fault> {
+    pub fn disputed_names(&self) -> Result<BTreeMap<String, String>, Fault> {
         let units = self.rows.disputed_units()?.into_iter();
         let names = units.map(|open| (open.unit.id.to_string(), open.unit.name));
         Ok(names.collect())
@@ -309,7 +309,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// For how many seconds the program that empties the mailbox has sent nothing. None if it is not signed in.
-    pub fn mailbox_silent(&self) -> Result<Option<u64>, Fault> {
+    pub fn mailbox_silent_seconds(&self) -> Result<Option<u64>, Fault> {
         let mut last_seen = None;
         for session in self.rows.all(SESSIONS)? {
             let person = self.rows.person(session.person)?;
@@ -349,8 +349,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 ended: person.ended,
                 dismissed: person.dismissed,
                 locked_seconds: person.pin_lock.and_then(|lock| lock.seconds_left(now)),
-                admission: self.decision(person.admission)?,
-                dismissal: self.decision(person.dismissal)?,
+                admission: self.decision_view(person.admission)?,
+                dismissal: self.decision_view(person.dismissal)?,
                 proven: person.proven,
                 station: session.map(|session| session.station),
                 item: item.map(|item| item.id),
@@ -361,7 +361,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// A decision with the name of the supervisor.
-    pub fn decision(&self, decision: Option<Decision>) -> Result<Option<DecisionView>, Fault> {
+    pub fn decision_view(&self, decision: Option<Decision>) -> Result<Option<DecisionView>, Fault> {
         let Some(Decision { by, at }) = decision else {
             return Ok(None);
         };
@@ -374,7 +374,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// Desks that wait for admission.
-    pub fn doors(&self) -> Result<Vec<AdmissionRequestView>, Fault> {
+    pub fn admission_requests(&self) -> Result<Vec<AdmissionRequestView>, Fault> {
         let requests = self.rows.all(ADMISSION_REQUESTS)?.into_iter();
         let waiting = requests.filter(|request| request.is_waiting(self.rows.now));
         let views = waiting.map(|request| AdmissionRequestView {
@@ -424,13 +424,13 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// When all personal data was deleted, if it was.
-    pub fn forgotten(&self) -> Result<Option<Deletions>, Fault> {
+    pub fn deletions(&self) -> Result<Option<Deletions>, Fault> {
         self.rows.get(DELETIONS, "")
     }
 
     /// Why the personal data cannot be deleted yet.
-    pub fn still_open(&self) -> Result<Option<String>, Fault> {
-        self.rows.still_open()
+    pub fn deletion_blocker(&self) -> Result<Option<String>, Fault> {
+        self.rows.deletion_blocker()
     }
 
     /// An announced image.

@@ -55,7 +55,7 @@ impl Members {
             client.get_activity(GetActivityRequest {}).await
         };
         let (view, activities) = futures::join!(
-            View::tested_within(&self.connections, TEST_AGE_SECONDS),
+            View::fetch_tested_within(&self.connections, TEST_AGE_SECONDS),
             self.connections.all(STATUS_TIMEOUT, activity)
         );
         let nodes = view.nodes.iter().zip(activities);

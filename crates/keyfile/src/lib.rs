@@ -28,7 +28,7 @@ use note::{Algorithm, CosignerKey, KeyError, SecretKeyError, SignerKey, Verifier
 pub use card::{BadCard, CardForm, TypedCard, card_chunks, card_seed, parse_card};
 pub use disk::{overwrite, read, write_new};
 pub use passphrase::{CREDENTIAL, Passphrase, credential_file};
-pub use sealed::{Salting, is_sealed_pem, open_pem, seal_pem};
+pub use sealed::{SaltAndIv, is_sealed_pem, open_pem, seal_pem};
 pub use secret_file::{ExposedSecret, SecretFile};
 
 /// The beginning of a plain secret key.
@@ -230,8 +230,12 @@ impl SecretKey {
 
     /// The text of a sealed file. Encrypting takes a moment and 32 MiB of memory. Each guess costs the same
     /// for an attacker who has the file.
-    pub fn to_sealed(&self, passphrase: &Passphrase, salting: &Salting) -> Result<String, Error> {
-        sealed::seal(self, passphrase, salting)
+    pub fn to_sealed(
+        &self,
+        passphrase: &Passphrase,
+        salt_and_iv: &SaltAndIv,
+    ) -> Result<String, Error> {
+        sealed::seal(self, passphrase, salt_and_iv)
     }
 
     pub(crate) fn seed(&self) -> [u8; 32] {

@@ -25,7 +25,7 @@ const SCRYPT_LOG_N: u8 = 15;
 
 /// The random bytes for one sealed key. Never use them twice.
 #[derive(Debug, Clone, Copy)]
-pub struct Salting {
+pub struct SaltAndIv {
     /// Gives a different encryption key for the same passphrase.
     pub salt: [u8; 16],
     /// The initialisation vector of the cipher.
@@ -35,7 +35,7 @@ pub struct Salting {
 pub(crate) fn seal(
     key: &SecretKey,
     passphrase: &Passphrase,
-    salting: &Salting,
+    salt_and_iv: &SaltAndIv,
 ) -> Result<String, Error> {
     let encode_error = |_| Error::Damaged("it cannot be encoded");
     let mut seed = Zeroizing::new(SEED_PREFIX.to_vec());
@@ -46,17 +46,21 @@ pub(crate) fn seal(
     };
     let seed = pkcs8::der::asn1::OctetStringRef::new(&seed).map_err(encode_error)?;
     let info = PrivateKeyInfoRef::new(algorithm, seed);
-    let pem = encrypt(&info, passphrase, salting)?;
+    let pem = encrypt(&info, passphrase, salt_and_iv)?;
     Ok(format!("{}\n{pem}", key.verifier()))
 }
 
 /// Encrypts the key of a TLS certificate, which is PKCS#8 in PEM.
-pub fn seal_pem(pem: &str, passphrase: &Passphrase, salting: &Salting) -> Result<String, Error> {
+pub fn seal_pem(
+    pem: &str,
+    passphrase: &Passphrase,
+    salt_and_iv: &SaltAndIv,
+) -> Result<String, Error> {
     let (_, document) =
         SecretDocument::from_pem(pem).map_err(|_| Error::Damaged("it is not PEM"))?;
     let info = PrivateKeyInfoRef::from_der(document.as_bytes())
         .map_err(|_| Error::Damaged("it is not PKCS#8"))?;
-    encrypt(&info, passphrase, salting)
+    encrypt(&info, passphrase, salt_and_iv)
 }
 
 /// Whether a text is what [`seal_pem`] returns.
@@ -78,7 +82,7 @@ fn to_pem(document: &SecretDocument, label: &'static str) -> Result<String, Erro
 fn encrypt(
     info: &PrivateKeyInfoRef<'_>,
     passphrase: &Passphrase,
-    salting: &Salting,
+    salt_and_iv: &SaltAndIv,
 ) -> Result<String, Error> {
     let cost = scrypt::Params::new(
         SCRYPT_LOG_N,
@@ -86,8 +90,9 @@ fn encrypt(
         scrypt::Params::RECOMMENDED_P,
     )
     .map_err(|_| Error::Damaged("the cost of a guess is out of range"))?;
-    let parameters = pbes2::Parameters::generate_scrypt_aes256cbc(cost, &salting.salt, salting.iv)
-        .map_err(|_| Error::Damaged("the salt is too long"))?;
+    let parameters =
+        pbes2::Parameters::generate_scrypt_aes256cbc(cost, &salt_and_iv.salt, salt_and_iv.iv)
+            .map_err(|_| Error::Damaged("the salt is too long"))?;
     let document = info
         .encrypt_with_params(parameters, passphrase.as_bytes())
         .map_err(|_| Error::Damaged("it cannot be encrypted"))?;
@@ -144,7 +149,7 @@ mod tests {
     use super::*;
     use crate::KeyFile;
 
-    const SALTING: Salting = Salting {
+    const SALTING: SaltAndIv = SaltAndIv {
         salt: [7; 16],
         iv: [9; 16],
     };
@@ -242,7 +247,7 @@ mod tests {
     #[test]
     fn salt_and_vector_decide_the_bytes_so_the_same_ones_repeat_them() {
         assert_eq!(sealed(&signer(1)), sealed(&signer(1)));
-        let other = Salting {
+        let other = SaltAndIv {
             salt: [8; 16],
             ..SALTING
         };

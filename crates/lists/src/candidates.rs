@@ -21,11 +21,11 @@ const MAX_HEADER_LINES: usize = 30;
 /// Tidies the names, and splits `Yes/No` into its answers. At least one must remain.
 pub fn clean_names(names: &[String]) -> Result<Vec<String>> {
     let names = names.iter().flat_map(|name| {
-        let answers: Vec<String> = name.split('/').map(text::name).collect();
+        let answers: Vec<String> = name.split('/').map(text::normalize_name).collect();
         if is_question(&answers) {
             answers
         } else {
-            vec![text::name(name)]
+            vec![text::normalize_name(name)]
         }
     });
     let names: Vec<String> = names.filter(|name| !name.is_empty()).collect();
@@ -61,7 +61,7 @@ pub fn rules_of_contests(
 }
 
 /// The rules of an election with one list of candidates.
-pub fn rules_of_count(
+pub fn rules_of_one_contest(
     night: Night,
     names: &[String],
     ballot: &Ballot,

@@ -80,7 +80,7 @@ pub fn assign(
 }
 
 /// Refuses to give a person's number to another.
-pub fn check_owners(new_cards: &[NumberedPerson]) -> Result<()> {
+pub fn refuse_takeovers(new_cards: &[NumberedPerson]) -> Result<()> {
     let takeovers = new_cards.iter().filter(|card| card.is_taken_over());
     let takeovers = takeovers.filter_map(NumberedPerson::describe_replaced);
     let takeovers: Vec<String> = takeovers.collect();
@@ -143,14 +143,14 @@ mod tests {
             .filter_map(NumberedPerson::describe_replaced)
             .collect();
         assert_eq!(ended, ["card 2 of Bo (supervisor)"]);
-        check_owners(&cards).unwrap();
+        refuse_takeovers(&cards).unwrap();
     }
 
     #[test]
     fn check_owners_refuses_the_number_of_another_person() {
         for (number, first_number) in [(Some(1), None), (None, Some(1))] {
             let cards = assigned(&[("Cy", number)], first_number).unwrap();
-            let failure = check_owners(&cards).unwrap_err().why.concat();
+            let failure = refuse_takeovers(&cards).unwrap_err().why.concat();
             assert!(failure.contains("card 1 of Ana (supervisor)"), "{failure}");
         }
     }

@@ -55,7 +55,7 @@ impl<'f> ChairFile<'f> {
     }
 
     /// The guess, for a person to confirm.
-    pub fn guess(&self) -> GuessedColumns {
+    pub fn guessed_columns(&self) -> GuessedColumns {
         GuessedColumns::new(&self.table, &self.columns, ColumnKind::OF_CHAIRS)
     }
 

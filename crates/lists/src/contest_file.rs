@@ -101,7 +101,7 @@ impl<'f> ContestFile<'f> {
 }
 
 /// The names of the sheets with the precincts and with the contests, if a workbook has both.
-pub fn both_sheets(workbook: &Path) -> Option<[String; 2]> {
+pub fn find_list_sheets(workbook: &Path) -> Option<[String; 2]> {
     let precinct_likeness = |cell: &str| Columns::likeness(ColumnKind::OF_PRECINCTS, cell, &[]);
     let precincts = Table::read_any(workbook, None, precinct_likeness).ok()?;
     let precincts = precincts.sheet()?.to_owned();
@@ -112,7 +112,7 @@ pub fn both_sheets(workbook: &Path) -> Option<[String; 2]> {
 }
 
 /// Warns if every voter gets the contests of two districts.
-pub fn warn_of_unassigned(contests: &[Contest], sheets: &Sheets, warn: Warn) {
+pub fn warn_of_unassigned_districts(contests: &[Contest], sheets: &Sheets, warn: Warn) {
     if let Some([one, other]) = import::unassigned_districts(contests, sheets) {
         warn(&format!(
             "every voter gets both `{one}` and `{other}`; if that is wrong, give the list of precincts a column with each \

@@ -47,7 +47,7 @@ impl ExpectedFileKind {
     }
 
     /// Returns an error that names the wrong kind of file, if it is one; else the given error.
-    pub fn or_other<E: From<ListError>>(self, path: &Path, error: E) -> E {
+    pub fn wrong_kind_or<E: From<ListError>>(self, path: &Path, error: E) -> E {
         self.check(path).err().map_or(error, E::from)
     }
 

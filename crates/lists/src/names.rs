@@ -45,9 +45,9 @@ pub fn fault(name: &str) -> Option<String> {
 }
 
 /// As [`fault`], for a name that is also printed on cards.
-pub fn print_fault(name: &str) -> Option<String> {
+pub fn card_name_fault(name: &str) -> Option<String> {
     fault(name).or_else(|| {
-        let letters = pdf::unprintable(name);
+        let letters = pdf::unprintable_chars(name);
         let letters: String = letters.into_iter().collect();
         (!letters.is_empty()).then(|| {
             format!(

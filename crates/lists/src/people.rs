@@ -37,11 +37,11 @@ pub fn role_name(role: Role) -> String {
 }
 
 /// Reads the list.
-pub fn people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
+pub fn read_people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
     let table = read_table(path).map_err(|error| {
         let error = ListError::new("the list of people cannot be read").why(causes(&error))
             .advise("give a workbook or a CSV file with the columns `name` and `role`; `tally election import` writes one to fill in");
-        ExpectedFileKind::People.or_other(path, error)
+        ExpectedFileKind::People.wrong_kind_or(path, error)
     })?;
     table.warnings().for_each(|warning| warn(&warning));
     let mut people = Vec::new();
@@ -62,7 +62,7 @@ pub fn people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
         if name.is_empty() {
             return Err(line_error(line, "this person has no name"));
         }
-        if let Some(fault) = names::print_fault(&name) {
+        if let Some(fault) = names::card_name_fault(&name) {
             return Err(line_error(line, &fault));
         }
         people.push(ListedPerson {
@@ -131,7 +131,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("people.csv");
         std::fs::write(&file, text).unwrap();
-        people(&file, |_| ())
+        read_people(&file, |_| ())
     }
 
     #[test]

@@ -70,7 +70,7 @@ impl<'a> PrecinctFile<'a> {
     }
 
     /// The guess, for a person to confirm.
-    pub fn guess(&self) -> GuessedColumns {
+    pub fn guessed_columns(&self) -> GuessedColumns {
         let mut kinds = self.night.columns().to_vec();
         kinds.extend(self.contests.as_ref().map(|_| ColumnKind::Contests));
         GuessedColumns::new(&self.table, &self.columns, &kinds)
@@ -150,7 +150,12 @@ fn guess_columns(table: &Table, night: Night, choices: &[Choice]) -> Result<Colu
 }
 
 /// Warns of precincts that only one of the rosters has, or of codes that cannot be ids.
-pub fn warn_of_ids(previous: Option<&Roster>, roster: &Roster, precincts: &[Precinct], warn: Warn) {
+pub fn warn_of_id_changes(
+    previous: Option<&Roster>,
+    roster: &Roster,
+    precincts: &[Precinct],
+    warn: Warn,
+) {
     if let Some(previous) = previous {
         warn_of_missing(previous, roster, "no longer in the list", warn);
         warn_of_missing(roster, previous, "new in the list", warn);

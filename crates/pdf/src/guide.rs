@@ -13,7 +13,7 @@ pub struct Guide {
     /// What the guide is for.
     pub title: String,
     /// The election, addresses and telephone numbers.
-    pub facts: Vec<(String, String)>,
+    pub details: Vec<(String, String)>,
     /// The instructions, in the order in which people need them.
     pub sections: Vec<Section>,
 }
@@ -36,9 +36,9 @@ const MIN_TYPE_SIZE: f32 = 8.0;
 
 impl PageContent for Guide {
     fn texts(&self) -> Vec<&str> {
-        let facts = self.facts.iter();
+        let details = self.details.iter();
         let items = self.sections.iter().flat_map(|section| &section.items);
-        let pairs = facts.chain(items).flat_map(|(name, text)| [name, text]);
+        let pairs = details.chain(items).flat_map(|(name, text)| [name, text]);
         let titles = self.sections.iter().map(|section| &section.title);
         let texts = [&self.banner, &self.title].into_iter().chain(pairs);
         texts.chain(titles).map(String::as_str).collect()
@@ -64,7 +64,7 @@ impl Guide {
         }
         page.paragraph(Typeface::Bold, 1.7 * size, 0.0, &self.title);
         page.y -= 0.5 * size;
-        for (name, value) in &self.facts {
+        for (name, value) in &self.details {
             page.paragraph(Typeface::Bold, 1.1 * size, 0.0, &format!("{name}: {value}"));
         }
         for section in &self.sections {

@@ -49,7 +49,7 @@ impl Paper {
 }
 
 /// A telephone code in groups of three, as it is printed for reading aloud.
-pub fn in_threes(code: &str) -> String {
+pub fn split_in_threes(code: &str) -> String {
     let symbols: Vec<char> = code.chars().filter(|symbol| *symbol != '-').collect();
     let chunks = symbols.chunks(3).map(String::from_iter);
     chunks.collect::<Vec<_>>().join(" ")
@@ -65,14 +65,14 @@ pub struct Card {
     /// How to handle the card, in large type.
     pub notice: Option<Notice>,
     /// Names and values under the title.
-    pub facts: Vec<(String, String)>,
+    pub details: Vec<(String, String)>,
     /// The content of the code to scan. If it is missing, no code is drawn.
-    pub scan: Option<String>,
+    pub qr_text: Option<String>,
     /// A code for the same secret at another address.
-    pub second: Option<SecondQr>,
+    pub second_qr: Option<SecondQr>,
     /// The text to type, in groups. Several groups are numbered. A single one is not, because people would type the
     /// number too.
-    pub groups: Vec<String>,
+    pub code_chunks: Vec<String>,
     /// Instructions, with a paragraph for each language.
     pub advice: Vec<String>,
 }
@@ -81,7 +81,7 @@ pub struct Card {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SecondQr {
     /// Its content.
-    pub scan: String,
+    pub qr_text: String,
     /// When to use it, with a sentence for each language.
     pub advice: Vec<String>,
     /// The address to type instead.
@@ -115,14 +115,14 @@ trait PageContent {
 
 impl PageContent for Card {
     fn texts(&self) -> Vec<&str> {
-        let facts = self.facts.iter().flat_map(|(name, value)| [name, value]);
-        let texts = [&self.banner, &self.title].into_iter().chain(facts);
+        let details = self.details.iter().flat_map(|(name, value)| [name, value]);
+        let texts = [&self.banner, &self.title].into_iter().chain(details);
         let notice = self.notice.iter().flat_map(|notice| &notice.lines);
-        let second_qr = self.second.iter();
+        let second_qr = self.second_qr.iter();
         texts
             .chain(second_qr.flat_map(|it| it.advice.iter().chain([&it.address])))
             .chain(notice)
-            .chain(&self.groups)
+            .chain(&self.code_chunks)
             .chain(&self.advice)
             .map(String::as_str)
             .collect()
@@ -168,7 +168,7 @@ fn quoted_list(characters: &[char]) -> String {
 }
 
 /// The letters of a text that cannot be printed, each once.
-pub fn unprintable(text: &str) -> Vec<char> {
+pub fn unprintable_chars(text: &str) -> Vec<char> {
     Fonts::new().missing_letters(text)
 }
 
@@ -278,10 +278,10 @@ mod tests {
                 kind: NoticeKind::Secret,
                 lines: vec!["Never say it.".to_owned()],
             }),
-            facts: vec![("unit".to_owned(), "Adair 1 (P-0001)".to_owned())],
-            scan: Some(scan.to_owned()),
-            second: None,
-            groups: (0..13).map(|number| format!("AB{number:02}X")).collect(),
+            details: vec![("unit".to_owned(), "Adair 1 (P-0001)".to_owned())],
+            qr_text: Some(scan.to_owned()),
+            second_qr: None,
+            code_chunks: (0..13).map(|number| format!("AB{number:02}X")).collect(),
             advice: vec![
                 "Keep this card closed.".to_owned(),
                 "Guárdela cerrada.".to_owned(),
@@ -370,9 +370,9 @@ mod tests {
     fn nothing_is_cut_off_at_the_edge() {
         let long = Card {
             banner: "REHEARSAL / ENSAYO".to_owned(),
-            facts: vec![("unit".to_owned(), "Cedar Rapids precinct ".repeat(9))],
-            scan: None,
-            groups: (0..10)
+            details: vec![("unit".to_owned(), "Cedar Rapids precinct ".repeat(9))],
+            qr_text: None,
+            code_chunks: (0..10)
                 .map(|n| format!("3K7Q-9M2X-7Q0W-1KZZ-{n:02}"))
                 .collect(),
             ..card("x")
@@ -381,9 +381,9 @@ mod tests {
             let lines = lines_of(&cards(paper, std::slice::from_ref(&long)).unwrap());
             let (_, size, _) = lines.iter().find(|line| line.2.contains("ENSAYO")).unwrap();
             assert!(18.0 * 0.65 * size < width - 100.0, "{size}");
-            let facts = lines.iter().filter(|line| line.2.contains("Cedar"));
-            assert!(facts.clone().count() > 1);
-            for (_, size, text) in facts {
+            let details = lines.iter().filter(|line| line.2.contains("Cedar"));
+            assert!(details.clone().count() > 1);
+            for (_, size, text) in details {
                 let characters = f32::from(u16::try_from(text.len()).unwrap());
                 assert!(characters * 0.51 * size < width - 100.0, "{text}");
             }
@@ -419,14 +419,14 @@ mod tests {
             "Ștefan Țurcanu",
         ] {
             let named = Card {
-                facts: vec![("unit / precinto".to_owned(), name.to_owned())],
+                details: vec![("unit / precinto".to_owned(), name.to_owned())],
                 ..card("x")
             };
             let pdf = cards(Paper::A4, std::slice::from_ref(&named)).unwrap();
             assert!(reads_back(&pdf, name), "{name}");
             assert_eq!(pdf, cards(Paper::A4, &[named]).unwrap(), "{name}");
             assert!(pdf.len() < 60_000, "{} bytes for {name}", pdf.len());
-            assert!(unprintable(name).is_empty());
+            assert!(unprintable_chars(name).is_empty());
         }
     }
 
@@ -437,7 +437,7 @@ mod tests {
             ..card("x")
         };
         let refused = cards(Paper::A4, &[card("x"), named]).unwrap_err();
-        assert_eq!(unprintable("東京 East 東"), ['京', '東']);
+        assert_eq!(unprintable_chars("東京 East 東"), ['京', '東']);
         assert!(
             refused
                 .to_string()

@@ -49,8 +49,8 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
     if let Some(notice) = &card.notice {
         page.draw_notice(notice);
     }
-    for (index, (name, value)) in card.facts.iter().enumerate() {
-        // The first fact says whose card it is, which people must see from afar.
+    for (index, (name, value)) in card.details.iter().enumerate() {
+        // The first detail says whose card it is, which people must see from afar.
         let (font, size) = if index == 0 {
             (Typeface::Bold, 15.0)
         } else {
@@ -61,11 +61,11 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
     page.y -= 14.0;
     let top = page.y;
     let mut left = MARGIN;
-    if let Some(qr_text) = &card.scan {
+    if let Some(qr_text) = &card.qr_text {
         page.draw_qr(qr_text, QR_SIDE)?;
         left += QR_SIDE + COLUMN_GAP;
     }
-    let columns = card.groups.chunks(CHUNKS_PER_COLUMN);
+    let columns = card.code_chunks.chunks(CHUNKS_PER_COLUMN);
     let characters: f32 = columns.clone().map(max_length).sum();
     let gaps = columns.clone().map(|_| NUMBER_WIDTH + COLUMN_GAP);
     let gaps = gaps.sum::<f32>() - COLUMN_GAP;
@@ -78,7 +78,7 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
             // The number is in another typeface, so that people don't read or type it with the chunk.
             let chunk_x = left + NUMBER_WIDTH;
             page.line(Typeface::Monospace, size, chunk_x, chunk);
-            if card.groups.len() > 1 {
+            if card.code_chunks.len() > 1 {
                 page.write_inline(Typeface::Plain, 10.0, left, &format!("{number}."));
             }
         }
@@ -92,7 +92,7 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
 
 /// Draws the instructions and the second code. They need a smaller type to share the page.
 fn draw_foot(page: &mut Page<'_>, card: &Card) -> Result<(), QrTooLarge> {
-    let (size, gap) = if card.second.is_some() {
+    let (size, gap) = if card.second_qr.is_some() {
         (10.5, 4.0)
     } else {
         (12.5, 10.0)
@@ -102,14 +102,14 @@ fn draw_foot(page: &mut Page<'_>, card: &Card) -> Result<(), QrTooLarge> {
         page.paragraph(Typeface::Plain, size, 0.0, paragraph);
         page.y -= gap;
     }
-    let Some(second_qr) = &card.second else {
+    let Some(second_qr) = &card.second_qr else {
         return Ok(());
     };
     page.y -= gap;
     page.draw_divider(MARGIN, page.width);
     page.y -= 10.0;
     let (top, indent) = (page.y, SMALL_QR_SIDE + 16.0);
-    page.draw_qr(&second_qr.scan, SMALL_QR_SIDE)?;
+    page.draw_qr(&second_qr.qr_text, SMALL_QR_SIDE)?;
     page.y = top;
     for sentence in &second_qr.advice {
         page.paragraph(Typeface::Bold, 12.0, indent, sentence);

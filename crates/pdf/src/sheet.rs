@@ -34,7 +34,7 @@ pub struct ReportingSheet<'s> {
     /// A candidate's cell that an ink blot covers, for a drill. The total of its column stays empty.
     pub blot: Option<&'s Cell>,
     /// The address of the pages, such as `https://report.example`, for the stub that the chair keeps.
-    pub pages: Option<&'s str>,
+    pub site_url: Option<&'s str>,
 }
 
 impl ReportingSheet<'_> {
@@ -67,7 +67,7 @@ pub struct PrintedSheets {
     /// The file.
     pub pdf: Vec<u8>,
     /// The number of its pages. A long form takes several for each sheet.
-    pub pages: usize,
+    pub page_count: usize,
 }
 
 /// Draws the sheets. In a name with letters that no font has, these become `?`, and the id follows.
@@ -115,7 +115,7 @@ pub fn sheets_with_spares_of(
     }
     Ok(PrintedSheets {
         pdf: crate::document(paper, &pages)?,
-        pages: pages.len(),
+        page_count: pages.len(),
     })
 }
 

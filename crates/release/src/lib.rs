@@ -32,8 +32,8 @@ mod snapshot;
 mod stamp;
 
 pub use arrivals::{Arrival, arrivals};
-pub use audit::{Audit, ExactSdes, Fraction, PlacedFinding, Population, Reproduction, Subject};
-pub use night_count::{NightCount, State, has_vote_files, is_vote_file};
+pub use audit::{Audit, ExactSdes, Fraction, LocatedFinding, Population, Reproduction, Subject};
+pub use night_count::{CountState, NightCount, has_vote_files, is_vote_file};
 pub use places::{Places, UnitLabel};
 pub use published::Published;
 pub use series::{Series, Step, snapshot_files};

@@ -34,14 +34,14 @@ pub struct NightCount {
     /// Every precinct that is in any state.
     pub roster: Roster,
     /// The states, in the order of their days.
-    pub states: Vec<State>,
+    pub states: Vec<CountState>,
     /// Names of files from another vote on the same night, which were left out.
     pub others: Vec<String>,
 }
 
 /// The sheets of one state of the count.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct State {
+pub struct CountState {
     /// The name of its file of votes.
     pub name: String,
     /// The sheets by precinct. A missing precinct has not reported yet, or has disappeared.
@@ -243,7 +243,7 @@ impl NameRegistry {
         });
         let roster = Roster::new(counties, units).map_err(election_error)?;
         let sheet = |(unit, count): (UnitId, PrecinctCount)| (unit, count.sheet(&rules));
-        let sheets = |state: ParsedState| State {
+        let sheets = |state: ParsedState| CountState {
             name: state.name,
             warnings: state.warnings,
             sheets: state.precincts.into_iter().map(sheet).collect(),

@@ -12,7 +12,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
 use crate::config::ReplicaConfig;
-use crate::seams::State;
+use crate::interfaces::State;
 use crate::state_machine::Raft;
 use crate::types::Vote;
 

@@ -50,7 +50,7 @@ pub fn encode(command: Command) -> Result<Bytes, CodecError> {
 }
 
 /// Encodes a command that raises the rule level for the entries after it.
-pub fn encode_raising(command: Command, level: RuleLevel) -> Result<Bytes, CodecError> {
+pub fn encode_with_level(command: Command, level: RuleLevel) -> Result<Bytes, CodecError> {
     encode_with(command, Bytes::new(), Some(level))
 }
 
@@ -86,11 +86,11 @@ fn encode_with(
 
 /// Decodes the ledger's command in a log entry.
 pub fn decode(bytes: Bytes) -> Result<Command, CodecError> {
-    Ok(read(bytes)?.command)
+    Ok(decode_entry(bytes)?.command)
 }
 
 /// Decodes a whole log entry.
-pub fn read(bytes: Bytes) -> Result<DecodedEntry, CodecError> {
+pub fn decode_entry(bytes: Bytes) -> Result<DecodedEntry, CodecError> {
     if bytes.len() > MAX_COMMAND_BYTES {
         return Err(CodecError::TooLarge { bytes: bytes.len() });
     }
@@ -122,7 +122,7 @@ mod tests {
 
     use ledger::{Act, Command, RuleLevel, UnixMillis};
 
-    use super::{CodecError, decode, encode, encode_headquarters, encode_raising, read};
+    use super::{CodecError, decode, decode_entry, encode, encode_headquarters, encode_with_level};
 
     fn commands() -> impl Strategy<Value = Command> {
         let bytes = || proptest::collection::vec(any::<u8>(), 0..300);
@@ -182,7 +182,7 @@ mod tests {
     fn work_stands_beside_an_empty_note() {
         let bytes = encode_headquarters(UnixMillis::new(1), Bytes::from_static(b"{}")).unwrap();
         assert_eq!(bytes, Bytes::from_static(b"\x08\x01\x12\x00\x22\x02{}"));
-        let logged = read(bytes).unwrap();
+        let logged = decode_entry(bytes).unwrap();
         assert_eq!(logged.command, Command::note(UnixMillis::new(1), *b""));
         assert_eq!(logged.headquarters.as_deref(), Some(&b"{}"[..]));
     }
@@ -191,12 +191,15 @@ mod tests {
     #[test]
     fn a_rule_level_is_raised_beside_any_command() {
         let empty = Command::note(UnixMillis::new(1), *b"");
-        let bytes = encode_raising(empty.clone(), RuleLevel::new(1)).unwrap();
+        let bytes = encode_with_level(empty.clone(), RuleLevel::new(1)).unwrap();
         assert_eq!(bytes, Bytes::from_static(b"\x08\x01\x12\x00\x28\x01"));
-        let logged = read(bytes).unwrap();
+        let logged = decode_entry(bytes).unwrap();
         assert_eq!((logged.command, logged.headquarters), (empty.clone(), None));
         assert_eq!(logged.rule_level, Some(RuleLevel::new(1)));
-        assert_eq!(read(encode(empty).unwrap()).unwrap().rule_level, None);
+        assert_eq!(
+            decode_entry(encode(empty).unwrap()).unwrap().rule_level,
+            None
+        );
     }
 
     /// Field 9 represents a field of a later version: it is skipped, the act is kept.

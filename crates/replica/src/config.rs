@@ -195,14 +195,14 @@ impl BlockingExecutor {
 /// Receives measurements and events. Called on the thread that did the work, so it must not block.
 pub trait Observer: Send + Sync {
     /// One step of `entries` log entries was applied and written.
-    fn applied(&self, entries: usize, duration: Duration);
+    fn on_applied(&self, entries: usize, duration: Duration);
 
     /// An event for the trace of a run. Ignored by default.
     fn on_event(&self, _event: &Event) {}
 }
 
 impl Observer for () {
-    fn applied(&self, _entries: usize, _took: Duration) {}
+    fn on_applied(&self, _entries: usize, _took: Duration) {}
 }
 
 impl fmt::Debug for dyn Observer {

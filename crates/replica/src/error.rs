@@ -32,7 +32,7 @@ pub enum Error {
         "the membership is now at log position {found}, not at {expected}: it was changed \
          meanwhile, read it again"
     )]
-    Overtaken {
+    MembershipChanged {
         /// The position that the caller has read.
         expected: u64,
         /// The current position.

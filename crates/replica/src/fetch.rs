@@ -21,8 +21,8 @@ use proto::raft;
 
 use crate::config::ReplicaConfig;
 use crate::error::{Error, RefusedMessage};
+use crate::interfaces::{Lane, Log, MetaKey, Peer, PeerFailure, State, Transport};
 use crate::peer_node::PeerNode;
-use crate::seams::{Fact, Lane, Log, Peer, PeerFailure, State, Transport};
 use crate::snapshot;
 use crate::state_machine;
 use crate::state_machine::Raft;
@@ -75,7 +75,7 @@ pub async fn fetch_missing_state<L: Log, S: State, T: Transport>(
 /// The members other than `own_id`, as saved in the log, for calls before consensus runs. `None` if
 /// the log has saved no members.
 pub fn other_members<L: Log>(log: &L, own_id: u64) -> Result<Option<Vec<(u64, PeerNode)>>, Error> {
-    let Some(members) = log.meta(Fact::Members).map_err(Error::fatal)? else {
+    let Some(members) = log.meta(MetaKey::Members).map_err(Error::fatal)? else {
         return Ok(None);
     };
     let members = wire::members_from_bytes(members).map_err(Error::fatal)?;
@@ -182,7 +182,7 @@ async fn drop_contradicted<L: Log>(config: &ReplicaConfig, log: &L, last: LogId)
 pub(crate) async fn save_members<S: State, L: Log>(raft: Raft<S>, log: Arc<L>) {
     let mut metrics = raft.metrics();
     let mut last_log_id = None;
-    let mut saved = log.meta(Fact::Members).ok().flatten();
+    let mut saved = log.meta(MetaKey::Members).ok().flatten();
     loop {
         let new_members = {
             let metrics = metrics.borrow_watched();
@@ -195,7 +195,7 @@ pub(crate) async fn save_members<S: State, L: Log>(raft: Raft<S>, log: Arc<L>) {
             && saved.as_ref() != Some(&members)
         {
             // A failed write ends the node, which logs the error.
-            if log.save(Fact::Members, members.clone()).await.is_err() {
+            if log.save(MetaKey::Members, members.clone()).await.is_err() {
                 return;
             }
             saved = Some(members);

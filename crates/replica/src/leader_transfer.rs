@@ -5,8 +5,8 @@ use std::cmp::Reverse;
 use openraft::async_runtime::WatchReceiver;
 use tokio::time::timeout;
 
+use crate::interfaces::State;
 use crate::links::LinkMap;
-use crate::seams::State;
 use crate::types::Vote;
 use crate::{Error, Replica, ReplicaStatus, Role};
 
@@ -109,7 +109,7 @@ impl<S: State> Replica<S> {
 
 /// Why `target` cannot take over from `leader`.
 fn takeover_problem(links: &LinkMap, leader: u64, target: u64) -> Option<&'static str> {
-    if links.is_cut_off(target) || links.fails(leader, target) {
+    if links.is_cut_off(target) || links.probes_fail(leader, target) {
         Some("it does not respond, or its links to the other nodes are broken")
     } else if !links.can_vote(target) {
         Some("its disk has stalled, or it is recovering its log")

@@ -19,9 +19,9 @@ use tokio::time::{Instant, sleep};
 
 use self::complaint::Complaint;
 use crate::Replica;
+use crate::interfaces::State;
 use crate::link_report::{STALL_LIMIT, WorkStatus};
 use crate::mutex::lock;
-use crate::seams::State;
 
 /// How often a node checks its work in one period of the probes.
 const CHECKS_PER_PERIOD: u32 = 4;
@@ -30,7 +30,7 @@ const CHECKS_PER_PERIOD: u32 = 4;
 const WAIT_PERIODS: u32 = 4;
 
 /// The part of a node that turns log entries into receipts.
-pub trait Receipts: Sync {
+pub trait ReceiptSource: Sync {
     /// The size of the newest checkpoint that a majority has signed. `None` while the log gets no checkpoints on
     /// purpose, as during a recovery.
     fn checkpoint_size(&self) -> Option<u64>;
@@ -66,7 +66,7 @@ impl WatchdogState {
 impl<S: State> Replica<S> {
     /// Judges the leader until the future is dropped. Run it on the threads that serve reports: if they stop, the other
     /// nodes learn that this one is unfit to lead.
-    pub async fn judge_leader(&self, receipts: &impl Receipts) {
+    pub async fn judge_leader(&self, receipts: &impl ReceiptSource) {
         join(self.watch_progress(receipts), self.run_tests(receipts)).await;
     }
 
@@ -76,7 +76,7 @@ impl<S: State> Replica<S> {
         let term = self.read_status(|status| status.term);
         let waiting = async {
             sleep(self.inner.config.probe_period / 2).await;
-            self.note_unanswered_report();
+            self.record_unanswered_report();
             self.until_leader_after(term).await;
         };
         match select(pin!(answer), pin!(waiting)).await {
@@ -86,7 +86,7 @@ impl<S: State> Replica<S> {
     }
 
     /// Records that a report got no outcome from the leader. A refusal is an outcome.
-    pub fn note_unanswered_report(&self) {
+    pub fn record_unanswered_report(&self) {
         self.inner
             .watchdog
             .has_unanswered_report
@@ -94,7 +94,7 @@ impl<S: State> Replica<S> {
     }
 
     /// For how long reports have waited without a new checkpoint; zero if none waits.
-    pub fn waited(&self) -> Duration {
+    pub fn checkpoint_wait(&self) -> Duration {
         let since = lock(&self.inner.watchdog.complaint).waiting_since;
         since.map_or(Duration::ZERO, |since| since.elapsed())
     }
@@ -107,7 +107,7 @@ impl<S: State> Replica<S> {
     }
 
     /// Counts checks instead of seconds, so that a node that was suspended does not blame the leader when it continues.
-    async fn watch_progress(&self, receipts: &impl Receipts) {
+    async fn watch_progress(&self, receipts: &impl ReceiptSource) {
         let (watchdog, links) = (&self.inner.watchdog, &self.inner.links);
         let period = self.inner.config.probe_period;
         let interval = period / CHECKS_PER_PERIOD;
@@ -119,7 +119,7 @@ impl<S: State> Replica<S> {
                 self.read_status(|it| (it.ordinal, it.leader, it.term, it.committed, it.applied));
             let is_stalled = committed > applied && applied == last_applied;
             stalled_checks = stalled_checks.saturating_add(1) * u32::from(is_stalled);
-            let is_leaderless = leader.is_none_or(|leader| !map.is_whole(own_id, leader));
+            let is_leaderless = leader.is_none_or(|leader| !map.is_linked(own_id, leader));
             leaderless_checks = leaderless_checks.saturating_add(1) * u32::from(is_leaderless);
             let has_waiting_leaves = Some(self.applied_watch().borrow().tree_size) > checkpoint;
             let has_progress = checkpoint.is_none()
@@ -146,10 +146,10 @@ impl<S: State> Replica<S> {
             let needs_test = complaint.waiting_since.is_some() && !has_waiting_leaves;
             watchdog.needs_test.store(needs_test, Relaxed);
             let is_needed =
-                self.waited() >= period * 2 || leaderless_checks > CHECKS_PER_PERIOD * 2;
+                self.checkpoint_wait() >= period * 2 || leaderless_checks > CHECKS_PER_PERIOD * 2;
             self.inner.candidacy.set_needed(is_needed);
             // A node that has stopped cosigning may lack checkpoints for good.
-            let (can_lead, is_late) = (receipts.can_lead(), self.waited() >= period / 2);
+            let (can_lead, is_late) = (receipts.can_lead(), self.checkpoint_wait() >= period / 2);
             links.set_work_status(WorkStatus {
                 is_waiting: (is_waiting && !has_progress)
                     || (has_waiting_leaves && is_late && can_lead),
@@ -161,7 +161,7 @@ impl<S: State> Replica<S> {
     }
 
     /// A test that has passed counts for one period, so that one node that always waits causes few entries.
-    async fn run_tests(&self, receipts: &impl Receipts) {
+    async fn run_tests(&self, receipts: &impl ReceiptSource) {
         let (watchdog, period) = (&self.inner.watchdog, self.inner.config.probe_period);
         loop {
             sleep(period / CHECKS_PER_PERIOD).await;

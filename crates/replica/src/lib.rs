@@ -15,7 +15,7 @@
 //! crate uses openraft. None of openraft's types is public or serialised: the wire and the disk use
 //! the messages of `tally.raft.v1` and `tally.log.v1`.
 //!
-//! The crate is generic over its three [`seams`]. Consensus runs on the tokio runtime that
+//! The crate is generic over its three [`interfaces`]. Consensus runs on the tokio runtime that
 //! [`Replica::start`] is called on. A node gives it a separate runtime with its own thread, so that
 //! checking signatures and serving pages cannot delay a heartbeat.
 
@@ -56,15 +56,15 @@ mod wire;
 
 pub mod codec;
 pub mod grpc;
+pub mod interfaces;
 pub mod rocks;
-pub mod seams;
 pub mod trace;
 
 pub use config::{BlockingExecutor, Observer, ReplicaConfig};
 pub use error::{Error, RefusedMessage};
 pub use fetch::{fetch_missing_state, last_stored, other_members};
 pub use inbound::Inbound;
-pub use leader_watchdog::{Receipts, test_entry};
+pub use leader_watchdog::{ReceiptSource, test_entry};
 pub use links::LinkMap;
 pub use membership::Members;
 pub use membership_change::FormerVoter;
@@ -73,7 +73,7 @@ pub use propose::deadline_for;
 pub use read_index::CoalescedReadIndex;
 pub use status::{ReplicaStatus, Role};
 pub use verified_lines::VerifiedLines;
-pub use watermark::Progress;
+pub use watermark::AppliedPosition;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -92,13 +92,13 @@ use tokio::time::timeout;
 use merkle::{Hash, TreeSize};
 
 use crate::candidacy::Candidacy;
+use crate::interfaces::{Log, State, Transport};
 use crate::leader_watchdog::WatchdogState;
 use crate::links::Links;
 use crate::log::LogStore;
 use crate::mutex::lock;
 use crate::network::Network;
 use crate::recent_digests::RecentDigests;
-use crate::seams::{Log, State, Transport};
 use crate::seeds::Seeds;
 use crate::state_machine::{Raft, StateMachine};
 use crate::torn_log::TornLogRecovery;
@@ -350,7 +350,7 @@ impl<S: State> Replica<S> {
 
     /// How far the state machine has applied the log. It is updated after the state was written, so
     /// the state may already be further. Do not pair this position with data read from the state.
-    pub fn applied_watch(&self) -> watch::Receiver<Progress> {
+    pub fn applied_watch(&self) -> watch::Receiver<AppliedPosition> {
         self.inner.watermark.watch_applied()
     }
 
@@ -363,7 +363,7 @@ impl<S: State> Replica<S> {
 
     /// Requests the removal of log entries up to and including `last_index`, as far as the last snapshot
     /// covers them. A leader keeps entries that another node still lacks; a follower does not.
-    pub async fn cut_log(&self, last_index: u64) -> Result<(), Error> {
+    pub async fn purge_log(&self, last_index: u64) -> Result<(), Error> {
         let trigger = self.inner.raft.trigger();
         let call = trigger.purge_log(last_index);
         self.inner.seeds.scope(call).await.map_err(Error::fatal)
@@ -381,7 +381,7 @@ impl<S: State> Replica<S> {
 
     /// Resolves when the replica has failed, with the reason: the process then ends. Never
     /// resolves after an orderly [`shutdown`](Self::shutdown).
-    pub async fn fatal(&self) -> Error {
+    pub async fn wait_for_failure(&self) -> Error {
         let mut watch = self.watch();
         loop {
             let status = watch.borrow_and_update().clone();

@@ -1,4 +1,4 @@
-//! openraft's log storage over the [`Log`] seam.
+//! openraft's log storage over the [`Log`] interface.
 //!
 //! It has neither disk nor thread: it encodes entries, and reports a finished flush first to the
 //! durable watermark, then to openraft.
@@ -14,7 +14,7 @@ use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use crate::candidacy::Candidacy;
 use crate::config::{Observer, ReplicaConfig};
 use crate::flush_times::FlushTimes;
-use crate::seams::{Fact, Log, Position, Record};
+use crate::interfaces::{Log, MetaKey, Position, Record};
 use crate::torn_log::TornLogRecovery;
 use crate::trace::Event;
 use crate::types::{Entry, LogId, TypeConfig, Vote};
@@ -160,7 +160,7 @@ impl<L: Log> RaftLogReader<TypeConfig> for LogStore<L> {
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
-        let vote = self.log.meta(Fact::Vote)?.map(wire::vote_from_bytes);
+        let vote = self.log.meta(MetaKey::Vote)?.map(wire::vote_from_bytes);
         vote.transpose().map_err(corrupt)
     }
 }
@@ -189,7 +189,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         self.flushes.begin();
-        let saving = self.log.save(Fact::Vote, wire::vote_to_bytes(vote));
+        let saving = self.log.save(MetaKey::Vote, wire::vote_to_bytes(vote));
         self.candidacy.while_saving(vote, saving).await?;
         self.flushes.end();
         self.observer.on_event(&Event::Voted {
@@ -203,7 +203,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         if let Some(committed) = committed {
             self.log
-                .save_lazily(Fact::Committed, wire::log_id_to_bytes(committed));
+                .save_lazily(MetaKey::Committed, wire::log_id_to_bytes(committed));
             self.observer.on_event(&Event::Committed {
                 index: committed.index,
                 term: committed.leader_id.term,
@@ -213,7 +213,10 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
     }
 
     async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
-        let committed = self.log.meta(Fact::Committed)?.map(wire::log_id_from_bytes);
+        let committed = self
+            .log
+            .meta(MetaKey::Committed)?
+            .map(wire::log_id_from_bytes);
         committed.transpose().map_err(corrupt)
     }
 

@@ -1,7 +1,7 @@
 //! Changes the membership, one change at a time.
 //!
 //! The caller passes the log position of the membership that it has read. If another change came in
-//! between, the call ends with [`Error::Overtaken`] and writes nothing, so two administrators
+//! between, the call ends with [`Error::MembershipChanged`] and writes nothing, so two administrators
 //! cannot overwrite each other's change. Voters change in one joint step: until it is complete,
 //! every decision needs a majority of the old voters and one of the new.
 
@@ -15,9 +15,9 @@ use openraft::raft::Precondition;
 use tokio::time::timeout;
 
 use crate::error::Error;
+use crate::interfaces::State;
 use crate::membership::MAX_NODES;
 use crate::peer_node::PeerNode;
-use crate::seams::State;
 use crate::types::LogId;
 use crate::{Replica, ReplicaStatus, Role};
 
@@ -25,9 +25,9 @@ use crate::{Replica, ReplicaStatus, Role};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FormerVoter {
     /// It is removed from the cluster.
-    Leaves,
+    Remove,
     /// It stays a member without a vote.
-    Follows,
+    KeepAsLearner,
 }
 
 impl<S: State> Replica<S> {
@@ -79,7 +79,7 @@ impl<S: State> Replica<S> {
             return Ok(());
         }
         let change = ChangeMembers::ReplaceAllVoters(voters);
-        let retain = former == FormerVoter::Follows;
+        let retain = former == FormerVoter::KeepAsLearner;
         self.change(expected, change, retain).await
     }
 
@@ -95,7 +95,7 @@ impl<S: State> Replica<S> {
 
     /// Sets whether this node stands for election when it has no leader. Turn this off before you
     /// stop the node. It is then not handed the lead either, and stands only if reports wait.
-    pub fn stand_for_election(&self, is_candidate: bool) {
+    pub fn set_electable(&self, is_candidate: bool) {
         self.inner.candidacy.set_drained(!is_candidate);
         self.inner.links.set_drained(!is_candidate);
     }
@@ -108,7 +108,7 @@ impl<S: State> Replica<S> {
     ) -> Result<(), Error> {
         let raft = &self.inner.raft;
         let last_change = || *raft.metrics().borrow_watched().membership_config.log_id();
-        let overtaken = |found: Option<LogId>| Error::Overtaken {
+        let overtaken = |found: Option<LogId>| Error::MembershipChanged {
             expected,
             found: found.map_or(0, |found| found.index),
         };

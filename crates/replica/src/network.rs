@@ -1,4 +1,4 @@
-//! openraft's network over the [`Transport`] seam, with the deadlines.
+//! openraft's network over the [`Transport`] interface, with the deadlines.
 //!
 //! openraft waits for every call until it ends. Over a connection that drops packets, a call would
 //! wait for hours until the kernel closes it. So each call has a deadline, and a stream with pending
@@ -39,10 +39,10 @@ use self::backoff::SnapshotBackoff;
 use self::follower::Follower;
 use self::heartbeats::Heartbeats;
 use crate::config::{BlockingExecutor, ReplicaConfig};
+use crate::interfaces::{Lane, Peer, PeerFailure, State, Transport};
 use crate::links::Links;
 use crate::mutex::lock;
 use crate::peer_node::PeerNode;
-use crate::seams::{Lane, Peer, PeerFailure, State, Transport};
 use crate::snapshot::{self, ErrorSlot};
 use crate::types::{AppendEntries, AppendResult, RpcError, Snapshot, TypeConfig, Vote};
 use crate::wire::{self, Unreadable};

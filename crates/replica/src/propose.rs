@@ -11,7 +11,7 @@ use openraft::raft::ClientWriteResponse;
 use openraft::{Instant as _, ServerState};
 use tokio::time::timeout;
 
-use crate::seams::State;
+use crate::interfaces::State;
 use crate::types::{CommandBytes, Reply, TypeConfig};
 use crate::{Error, Replica, codec};
 
@@ -36,17 +36,17 @@ impl<S: State> Replica<S> {
 
     /// Like [`propose`](Self::propose), and raises the rule level for later entries to `level` if
     /// it is lower. All members must support that level.
-    pub async fn propose_raising(
+    pub async fn propose_with_level(
         &self,
         command: Command,
         level: RuleLevel,
     ) -> Result<Outcome, Error> {
-        self.propose_command(codec::encode_raising(command, level))
+        self.propose_command(codec::encode_with_level(command, level))
             .await
     }
 
     /// Proposes a command for headquarters, which is JSON of crate [`headquarters`].
-    pub async fn propose_work(&self, at: UnixMillis, work: Bytes) -> Result<Answer, Error> {
+    pub async fn propose_headquarters(&self, at: UnixMillis, work: Bytes) -> Result<Answer, Error> {
         match self
             .propose_bytes(codec::encode_headquarters(at, work))
             .await?

@@ -1,4 +1,4 @@
-//! [`Log`](crate::seams::Log) and [`State`](crate::seams::State) over the `store` crate: the
+//! [`Log`](crate::interfaces::Log) and [`State`](crate::interfaces::State) over the `store` crate: the
 //! adapters a node runs on.
 //!
 //! This module neither calls RocksDB directly nor starts threads: `store` writes the log on its own
@@ -11,7 +11,7 @@ mod state;
 mod write_buffer;
 
 pub use log::RocksLog;
-pub use state::{FrozenTables, RocksImage, RocksIncoming, RocksState};
+pub use state::{RocksImage, RocksIncomingImage, RocksState, TablesSnapshot};
 
 use std::pin::Pin;
 use std::sync::Arc;

@@ -22,8 +22,8 @@ use proto::raft::{
 
 use crate::config::BlockingExecutor;
 use crate::error::RefusedMessage::{self, Invalid};
+use crate::interfaces::{Image, ImageFile, IncomingImage, State};
 use crate::mutex::lock;
-use crate::seams::{Image, ImageFile, Incoming, State};
 use crate::types::{LogId, SnapshotMeta, Vote};
 use crate::{membership, wire};
 
@@ -308,7 +308,7 @@ struct OpenFile {
     hash: Sha256,
 }
 
-impl<I: Incoming> SnapshotReceiver<I> {
+impl<I: IncomingImage> SnapshotReceiver<I> {
     fn accept(&mut self, frame: Frame) -> Result<(), FrameError> {
         match frame {
             Frame::Header(_) => Err(FrameError::Frame("a second header")),

@@ -19,16 +19,16 @@ use merkle::Hash;
 
 use crate::codec;
 use crate::config::{BlockingExecutor, Observer, ReplicaConfig};
+use crate::interfaces::{Image, State};
 use crate::recent_digests::RecentDigests;
-use crate::seams::{Image, State};
 use crate::trace::Event;
 use crate::types::{
     Entry, LogId, Payload, Reply, Snapshot, SnapshotMeta, StoredMembership, TypeConfig,
 };
-use crate::watermark::{DurableWatermark, Progress};
+use crate::watermark::{AppliedPosition, DurableWatermark};
 use crate::wire;
 
-/// openraft's state machine over the [`State`] seam.
+/// openraft's state machine over the [`State`] interface.
 #[derive(Debug)]
 pub(crate) struct StateMachine<S> {
     state: Arc<S>,
@@ -102,7 +102,7 @@ impl<S: State> StateMachine<S> {
         if let (true, Some((index, _))) = (has_answered, last) {
             self.observer.on_event(&Event::Answered { index });
         }
-        self.observer.applied(count, started.elapsed());
+        self.observer.on_applied(count, started.elapsed());
         Ok(())
     }
 }
@@ -124,7 +124,7 @@ fn apply<S: State>(state: &S, entries: Vec<Entry>) -> io::Result<Step> {
             Payload::Normal(bytes) => {
                 // A command that this version cannot read stops the node. If the node skipped it,
                 // its state would differ from that of newer nodes.
-                let entry = codec::read(bytes.0).map_err(io::Error::other)?;
+                let entry = codec::decode_entry(bytes.0).map_err(io::Error::other)?;
                 let (outcome, changes) =
                     ledger::apply(&overlay, &entry.command).map_err(io::Error::other)?;
                 overlay.absorb(changes);
@@ -185,9 +185,9 @@ pub(crate) fn read_position(label: Option<Bytes>) -> io::Result<SnapshotMeta> {
 }
 
 /// Position and tree size of `state`.
-pub(crate) fn progress<S: State>(state: &S) -> io::Result<Progress> {
+pub(crate) fn progress<S: State>(state: &S) -> io::Result<AppliedPosition> {
     let applied = last_applied(state)?;
-    Ok(Progress {
+    Ok(AppliedPosition {
         log_index: applied.last_log_id.map(|log_id| log_id.index),
         tree_size: tree_size(state)?,
     })
@@ -277,7 +277,7 @@ impl<S: State> RaftSnapshotBuilder<TypeConfig> for SnapshotWriter<S> {
 
     async fn build_snapshot(&mut self) -> io::Result<Snapshot<S::Image>> {
         let state = Arc::clone(&self.state);
-        let image = self.blocking.run(move || state.freeze()).await?;
+        let image = self.blocking.run(move || state.make_image()).await?;
         let snapshot = snapshot_of(image)?;
         if let Some(LogId { index, .. }) = snapshot.meta.last_log_id {
             // The copy may contain a step that is committed but not yet announced.
@@ -303,7 +303,7 @@ mod tests {
     struct Told(Mutex<Vec<Event>>);
 
     impl Observer for Told {
-        fn applied(&self, _entries: usize, _took: Duration) {}
+        fn on_applied(&self, _entries: usize, _took: Duration) {}
 
         fn on_event(&self, event: &Event) {
             self.0.lock().unwrap().push(*event);
@@ -318,7 +318,7 @@ mod tests {
         config.blocking = BlockingExecutor::InPlace;
         config.observer = Arc::<Told>::clone(&told);
         let state = Arc::new(SimDisk::new(1, 0..1).state());
-        let watermark = Arc::new(DurableWatermark::new(Progress::default(), None));
+        let watermark = Arc::new(DurableWatermark::new(AppliedPosition::default(), None));
         let mut machine = StateMachine::new(Arc::clone(&state), Arc::clone(&watermark), &config);
         let leader = LeaderId {
             term: 1,

@@ -11,8 +11,8 @@ use tokio::task::JoinHandle;
 use tokio::time::timeout_at;
 
 use crate::config::{Observer, milliseconds};
+use crate::interfaces::State;
 use crate::membership::Members;
-use crate::seams::State;
 use crate::state_machine::Raft;
 use crate::trace::Event;
 use crate::types::{LogId, Metrics};

@@ -16,14 +16,14 @@ use tempfile::TempDir;
 use store::{BootId, DataDir, Identity, Incarnation, LogDb, LogOptions};
 
 use crate::config::ReplicaConfig;
+use crate::interfaces::{Bounds, FlushCallback, Log, MetaKey, Position, Record, State};
 use crate::log::LogStore;
 use crate::rocks::{RocksLog, RocksState};
-use crate::seams::{Bounds, Fact, FlushCallback, Log, Position, Record, State};
 use crate::seeds::Seeds;
 use crate::state_machine::StateMachine;
 use crate::torn_log::TornLogRecovery;
 use crate::types::TypeConfig;
-use crate::watermark::{DurableWatermark, Progress};
+use crate::watermark::{AppliedPosition, DurableWatermark};
 
 pub(crate) mod in_process;
 pub(crate) mod other_members;
@@ -77,15 +77,15 @@ impl<L: Log> Log for AnyStartLog<L> {
         self.0.read(range, max_bytes).await
     }
 
-    async fn save(&self, key: Fact, value: Bytes) -> io::Result<()> {
+    async fn save(&self, key: MetaKey, value: Bytes) -> io::Result<()> {
         self.0.save(key, value).await
     }
 
-    fn save_lazily(&self, key: Fact, value: Bytes) {
+    fn save_lazily(&self, key: MetaKey, value: Bytes) {
         self.0.save_lazily(key, value);
     }
 
-    fn meta(&self, key: Fact) -> io::Result<Option<Bytes>> {
+    fn meta(&self, key: MetaKey) -> io::Result<Option<Bytes>> {
         self.0.meta(key)
     }
 
@@ -101,7 +101,7 @@ impl<L: Log> Log for AnyStartLog<L> {
 type Stores<L, S> = (LogStore<AnyStartLog<L>>, StateMachine<S>);
 
 fn stores<L: Log, S: State>(log: L, state: S) -> Stores<L, S> {
-    let watermark = Arc::new(DurableWatermark::new(Progress::default(), None));
+    let watermark = Arc::new(DurableWatermark::new(AppliedPosition::default(), None));
     let torn_log = Arc::new(TornLogRecovery::new(false));
     let config = ReplicaConfig::new(0, 1);
     let machine = StateMachine::new(Arc::new(state), Arc::clone(&watermark), &config);
@@ -154,7 +154,7 @@ pub(crate) fn open(path: &Path) -> (RocksLog, RocksState) {
         ordinal: 0,
         incarnation: Incarnation::from_bytes([7; 16]),
     };
-    directory.adopt(&identity).unwrap();
+    directory.write_identity(&identity).unwrap();
     let options = LogOptions {
         boot: BootId::current().unwrap(),
         observer: Arc::new(()),

@@ -28,8 +28,8 @@ use tokio::time::timeout;
 
 use crate::candidacy::Candidacy;
 use crate::config::ReplicaConfig;
+use crate::interfaces::{Lane, Log, Peer, State, Transport};
 use crate::peer_node::PeerNode;
-use crate::seams::{Lane, Log, Peer, State, Transport};
 use crate::state_machine::Raft;
 use crate::types::{LogId, TypeConfig, Vote};
 use crate::wire;

@@ -15,7 +15,7 @@ use tokio::sync::watch;
 
 /// How far the state machine has applied the log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Progress {
+pub struct AppliedPosition {
     /// The last applied log index; `None` before the first entry.
     pub log_index: Option<u64>,
     /// Leaves in the tree after it.
@@ -36,7 +36,7 @@ struct Pending {
 #[derive(Debug)]
 pub(crate) struct DurableWatermark {
     pending: Mutex<Pending>,
-    applied: watch::Sender<Progress>,
+    applied: watch::Sender<AppliedPosition>,
     durable_size: watch::Sender<u64>,
     /// The log index up to which everything is on disk, in the log or in the state.
     durable: watch::Sender<Option<u64>>,
@@ -45,7 +45,7 @@ pub(crate) struct DurableWatermark {
 impl DurableWatermark {
     /// `durable` is the state as opened, after its own write-ahead log was synced; `flushed` is
     /// the last index in the log as opened.
-    pub(crate) fn new(durable: Progress, flushed: Option<u64>) -> Self {
+    pub(crate) fn new(durable: AppliedPosition, flushed: Option<u64>) -> Self {
         let flushed = flushed.max(durable.log_index);
         Self {
             pending: Mutex::new(Pending {
@@ -58,7 +58,7 @@ impl DurableWatermark {
         }
     }
 
-    pub(crate) fn watch_applied(&self) -> watch::Receiver<Progress> {
+    pub(crate) fn watch_applied(&self) -> watch::Receiver<AppliedPosition> {
         self.applied.subscribe()
     }
 
@@ -100,7 +100,7 @@ impl DurableWatermark {
         }
         self.advance_durable_size(&mut pending);
         drop(pending);
-        self.applied.send_replace(Progress {
+        self.applied.send_replace(AppliedPosition {
             log_index: Some(log_index),
             tree_size,
         });
@@ -122,7 +122,7 @@ impl DurableWatermark {
     }
 
     /// Records that a snapshot has replaced the state, and that its files are synced.
-    pub(crate) fn record_installed(&self, progress: Progress) {
+    pub(crate) fn record_installed(&self, progress: AppliedPosition) {
         let mut pending = self.lock();
         pending.sizes.clear();
         pending.flushed = pending.flushed.max(progress.log_index);
@@ -170,10 +170,10 @@ impl DurableWatermark {
 mod tests {
     use futures::FutureExt;
 
-    use super::{DurableWatermark, Progress};
+    use super::{AppliedPosition, DurableWatermark};
 
     fn fresh() -> DurableWatermark {
-        DurableWatermark::new(Progress::default(), None)
+        DurableWatermark::new(AppliedPosition::default(), None)
     }
 
     #[test]
@@ -212,7 +212,7 @@ mod tests {
     #[test]
     fn a_snapshot_releases_its_size_at_once() {
         let watermark = fresh();
-        watermark.record_installed(Progress {
+        watermark.record_installed(AppliedPosition {
             log_index: Some(40),
             tree_size: 17,
         });
@@ -227,7 +227,7 @@ mod tests {
     #[test]
     fn a_waiting_task_wakes_when_all_entries_are_on_disk() {
         let watermark = DurableWatermark::new(
-            Progress {
+            AppliedPosition {
                 log_index: Some(2),
                 tree_size: 1,
             },
@@ -244,7 +244,7 @@ mod tests {
         assert!(durable(5) && !durable(6));
         watermark.record_truncated(Some(2));
         assert!(durable(2) && !durable(4));
-        watermark.record_installed(Progress {
+        watermark.record_installed(AppliedPosition {
             log_index: Some(40),
             tree_size: 17,
         });

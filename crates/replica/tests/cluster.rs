@@ -29,7 +29,7 @@ use tonic::transport::{Certificate, Identity, Server, ServerTlsConfig};
 
 use replica::grpc::{
     GrpcTransport, Incarnations, PeerGuard, PeerTls, RaftService, TransportConfig,
-    certificate_names,
+    certificate_check,
 };
 use replica::rocks::{RocksLog, RocksState};
 use replica::{Error, PeerNode, Replica, ReplicaConfig, Role};
@@ -107,10 +107,10 @@ impl Node {
         let directory = DataDir::lock(self.folder.path()).unwrap();
         let owner = owner(self.ordinal, &self.genesis);
         let found = directory
-            .expect(&owner.genesis, &owner.origin, owner.ordinal)
+            .check_identity(&owner.genesis, &owner.origin, owner.ordinal)
             .unwrap();
         if found.is_none() {
-            directory.adopt(&owner).unwrap();
+            directory.write_identity(&owner).unwrap();
         }
         let options = LogOptions {
             boot: BootId::current().unwrap(),
@@ -145,7 +145,7 @@ impl Node {
                 incarnation_text(self.ordinal),
                 Arc::new(|other| Some(incarnation_text(other))),
             ),
-            certificate_names(ELECTION),
+            certificate_check(ELECTION),
         );
         let service = RaftService::new(replica.inbound(), guard);
         let listener = TcpListener::bind(&self.members[&self.ordinal].peer_address)
@@ -289,7 +289,7 @@ async fn caught_up(node: &Node, tree_size: u64) {
 }
 
 fn root(node: &Node) -> (u64, merkle::Hash) {
-    node.replica().state().read_at_once(|tables| {
+    node.replica().state().read_snapshot(|tables| {
         let view = View::new(tables);
         (view.tree_size().unwrap().get(), view.root().unwrap())
     })

@@ -123,13 +123,14 @@ fn changed_contests<'r>(
     let newest: BTreeMap<&UnitId, &ContraryRecord> = records.map(|it| (&it.unit.id, it)).collect();
     let sheets: Vec<_> = newest
         .into_values()
-        .map(|it| (it, it.if_right(&source.night.rules)))
+        .map(|it| (it, it.sheet_if_correct(&source.night.rules)))
         .collect();
     let mut changed = BTreeSet::new();
     for (index, contest) in source.contests.iter().enumerate() {
         let (mut scenario, mut has_changed) = (contest.scenario.clone(), false);
         for (record, sheet) in &sheets {
-            has_changed |= scenario.exchange(&record.unit, record.counted.as_ref(), Some(sheet))?;
+            has_changed |=
+                scenario.replace_sheet(&record.unit, record.counted.as_ref(), Some(sheet))?;
         }
         changed.extend(
             (has_changed && scenario.winners() != contest.ranking.winners()).then_some(index),

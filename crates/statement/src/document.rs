@@ -9,8 +9,8 @@ use pdf::Paper;
 use pdf::statement::{Block, Statement};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 
+use crate::covered_log::CoveredLog;
 use crate::differing_records::DifferingRecords;
-use crate::extent::Extent;
 use crate::history::History;
 use crate::source::Source;
 use crate::{first_page, totals};
@@ -32,10 +32,10 @@ pub struct Document<'v> {
 }
 
 impl<'v> Document<'v> {
-    /// `view` shows the state after the `extent`. `None` before the first manifest.
+    /// `view` shows the state after the `covered` part. `None` before the first manifest.
     pub fn read(
         view: &'v View<'v, Memory>,
-        extent: &'v Extent,
+        covered: &'v CoveredLog,
         zone: &'v TimeZone,
     ) -> Result<Option<Self>, Fault> {
         let (Some(manifest), Some(genesis), Some(source), Some(canvass)) = (
@@ -48,15 +48,15 @@ impl<'v> Document<'v> {
         };
         let certification = source.night.certification;
         let was_certified = certification.is_some_and(|it| !it.is_corrected);
-        let is_outdated = was_certified && extent.official == Official::Corrected;
+        let is_outdated = was_certified && covered.official == Official::Corrected;
         Ok(Some(Self {
             source,
             manifest,
             fingerprint: Fingerprint::of(genesis),
             canvass,
             lists_precincts: false,
-            recovery: extent.recovery,
-            new_outcomes: is_outdated.then_some(&extent.outcomes),
+            recovery: covered.recovery,
+            new_outcomes: is_outdated.then_some(&covered.outcomes),
         }))
     }
 

@@ -175,7 +175,7 @@ pub(crate) fn unchecked_precincts(
         let name = unit.map(|it| source.unit_name(it));
         names.entry(label).or_default().extend(name);
     }
-    for (unit, reason) in source.view.questioned_units()? {
+    for (unit, reason) in source.view.unsettled_units()? {
         if reason == OpenReason::Disputed {
             let disputed = names.entry("With an open dispute").or_default();
             disputed.push(source.unit_name(&unit));

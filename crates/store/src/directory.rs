@@ -96,7 +96,7 @@ impl DataDir {
         match self.read_identity()? {
             Some((identity, stored_level)) if stored_level < level => {
                 let text = to_text_with_level(&identity, level)?;
-                self.identity_file().replace_sealed(&text)
+                self.identity_file().replace_checksummed(&text)
             }
             Some(_) | None => Ok(()),
         }
@@ -105,7 +105,7 @@ impl DataDir {
     fn read_identity(&self) -> Result<Option<(Identity, u32)>, Error> {
         let file = self.identity_file();
         let path = file.path().display();
-        let Some(text) = file.read_sealed()? else {
+        let Some(text) = file.read_checksummed()? else {
             if self.log_path().exists() || self.states_path().exists() {
                 return Err(Error::damaged(
                     format!("`{path}` is missing, but the databases exist"),
@@ -124,7 +124,7 @@ impl DataDir {
 
     /// The identity, if it matches. Otherwise `ForeignDirectory`, or `None` for an unused
     /// directory.
-    pub fn expect(
+    pub fn check_identity(
         &self,
         genesis: &str,
         origin: &str,
@@ -144,7 +144,7 @@ impl DataDir {
     }
 
     /// Writes the identity into an unused directory. From here on it is that node's for good.
-    pub fn adopt(&self, identity: &Identity) -> Result<(), Error> {
+    pub fn write_identity(&self, identity: &Identity) -> Result<(), Error> {
         if let Some(found) = self.identity()? {
             return Err(Error::ForeignDirectory {
                 path: self.root.clone(),
@@ -152,7 +152,8 @@ impl DataDir {
                 expected: identity.owner(),
             });
         }
-        self.identity_file().replace_sealed(&identity.to_text()?)
+        self.identity_file()
+            .replace_checksummed(&identity.to_text()?)
     }
 
     /// A small durable file of the caller's in the directory, such as the last tree head that a
@@ -265,14 +266,17 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let directory = DataDir::lock(folder.path()).unwrap();
         let (genesis, origin) = (identity(1).genesis, identity(1).origin);
-        assert_eq!(directory.expect(&genesis, &origin, 1).unwrap(), None);
-        directory.adopt(&identity(1)).unwrap();
         assert_eq!(
-            directory.expect(&genesis, &origin, 1).unwrap(),
+            directory.check_identity(&genesis, &origin, 1).unwrap(),
+            None
+        );
+        directory.write_identity(&identity(1)).unwrap();
+        assert_eq!(
+            directory.check_identity(&genesis, &origin, 1).unwrap(),
             Some(identity(1))
         );
 
-        let error = directory.expect(&genesis, &origin, 2).unwrap_err();
+        let error = directory.check_identity(&genesis, &origin, 2).unwrap_err();
         assert!(matches!(error, Error::ForeignDirectory { .. }));
         let sentence = error.to_string();
         assert!(
@@ -280,17 +284,17 @@ mod tests {
             "{sentence}"
         );
         assert!(sentence.contains("but this is node 2 of"), "{sentence}");
-        assert!(directory.expect("another", &origin, 1).is_err());
-        assert!(directory.expect(&genesis, "another", 1).is_err());
+        assert!(directory.check_identity("another", &origin, 1).is_err());
+        assert!(directory.check_identity(&genesis, "another", 1).is_err());
     }
 
     #[test]
     fn an_identity_is_written_once() {
         let folder = tempfile::tempdir().unwrap();
         let directory = DataDir::lock(folder.path()).unwrap();
-        directory.adopt(&identity(1)).unwrap();
+        directory.write_identity(&identity(1)).unwrap();
         assert!(matches!(
-            directory.adopt(&identity(1)),
+            directory.write_identity(&identity(1)),
             Err(Error::ForeignDirectory { .. })
         ));
     }
@@ -302,7 +306,7 @@ mod tests {
         fs::create_dir(folder.path().join("log")).unwrap();
         assert!(matches!(directory.identity(), Err(Error::Damaged { .. })));
         assert!(matches!(
-            directory.adopt(&identity(1)),
+            directory.write_identity(&identity(1)),
             Err(Error::Damaged { .. })
         ));
     }

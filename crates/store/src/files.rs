@@ -1,7 +1,7 @@
 //! Small files that are replaced completely or not at all: the new bytes go to a temporary file, which is fsynced and
 //! renamed, and then the directory is fsynced.
 //!
-//! Text files that a node cannot run without are *sealed*: their last line is `check <8 lowercase hex digits>`, the
+//! Text files that a node cannot run without are *checksummed*: their last line is `check <8 lowercase hex digits>`, the
 //! CRC-32 (IEEE) of every byte before it. This detects a bad disk and careless editing. It does not protect against
 //! deliberate changes.
 
@@ -43,10 +43,10 @@ impl DurableFile {
         write_durably(&self.path, bytes)
     }
 
-    /// The text of a sealed file without its `check` line, or `None` if there is no such file. When this returns, the
+    /// The text of a checksummed file without its `check` line, or `None` if there is no such file. When this returns, the
     /// text survives a power cut, because the file and its directory are fsynced again: if a process was killed between
     /// the rename and the fsync of the directory, a power cut could still undo the rename.
-    pub fn read_sealed(&self) -> Result<Option<String>, Error> {
+    pub fn read_checksummed(&self) -> Result<Option<String>, Error> {
         let Some(bytes) = self.read()? else {
             return Ok(None);
         };
@@ -57,7 +57,7 @@ impl DurableFile {
             )
         };
         let sealed = String::from_utf8(bytes).map_err(|_| damaged("it is not text"))?;
-        let Some(text) = unseal(&sealed) else {
+        let Some(text) = strip_check_line(&sealed) else {
             return Err(damaged("its check line does not match the lines before it"));
         };
         fsync(&self.path)?;
@@ -66,7 +66,7 @@ impl DurableFile {
     }
 
     /// Replaces the contents with `text` and its `check` line. Every line of `text` must end with `\n`.
-    pub fn replace_sealed(&self, text: &str) -> Result<(), Error> {
+    pub fn replace_checksummed(&self, text: &str) -> Result<(), Error> {
         if !text.ends_with('\n') {
             return Err(Error::misuse("a sealed text ends with a line feed"));
         }
@@ -83,22 +83,22 @@ impl DurableFile {
         }
     }
 
-    /// Like [`DurableFile::replace_sealed`], for a text that changes all the time. A text as long as the last one is
+    /// Like [`DurableFile::replace_checksummed`], for a text that changes all the time. A text as long as the last one is
     /// written over it, which takes one flush instead of two and a rename. Both fit into one sector, which a disk
     /// writes completely or not at all. If a disk does not, the file is reported as damaged.
-    pub fn overwrite_sealed(&self, text: &str) -> Result<(), Error> {
+    pub fn overwrite_checksummed(&self, text: &str) -> Result<(), Error> {
         let sealed = format!("{text}{}", check_line(text));
         let file = match OpenOptions::new().write(true).open(&self.path) {
             Ok(file) => file,
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                return self.replace_sealed(text);
+                return self.replace_checksummed(text);
             }
             Err(error) => return Err(Error::file("open", &self.path, error)),
         };
         let length = file.metadata().map(|metadata| metadata.len());
         let length = length.map_err(|error| Error::file("read", &self.path, error))?;
         if sealed.len() > SECTOR_BYTES || u64::try_from(sealed.len()) != Ok(length) {
-            return self.replace_sealed(text);
+            return self.replace_checksummed(text);
         }
         file.write_all_at(sealed.as_bytes(), 0)
             .map_err(|error| Error::file("write", &self.path, error))?;
@@ -195,7 +195,7 @@ fn check_line(text: &str) -> String {
 }
 
 /// The lines before the `check` line, if that line exists and matches.
-fn unseal(sealed: &str) -> Option<&str> {
+fn strip_check_line(sealed: &str) -> Option<&str> {
     let (lines, _) = sealed.strip_suffix('\n')?.rsplit_once('\n')?;
     let text = sealed.get(..lines.len().checked_add(1)?)?;
     (sealed.strip_prefix(text)? == check_line(text)).then_some(text)
@@ -231,8 +231,11 @@ mod tests {
     fn a_sealed_text_comes_back_without_its_seal() {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("identity"));
-        file.replace_sealed("one\ntwo\n").unwrap();
-        assert_eq!(file.read_sealed().unwrap().as_deref(), Some("one\ntwo\n"));
+        file.replace_checksummed("one\ntwo\n").unwrap();
+        assert_eq!(
+            file.read_checksummed().unwrap().as_deref(),
+            Some("one\ntwo\n")
+        );
     }
 
     #[test]
@@ -248,8 +251,8 @@ mod tests {
             &long,
             "size 1\n",
         ] {
-            file.overwrite_sealed(text).unwrap();
-            assert_eq!(file.read_sealed().unwrap().as_deref(), Some(text));
+            file.overwrite_checksummed(text).unwrap();
+            assert_eq!(file.read_checksummed().unwrap().as_deref(), Some(text));
         }
         assert_eq!(list(folder.path()).unwrap(), [folder.path().join("state")]);
     }
@@ -258,14 +261,14 @@ mod tests {
     fn every_flipped_bit_of_a_sealed_text_is_found() {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("identity"));
-        file.replace_sealed("ordinal 1\norigin a\n").unwrap();
+        file.replace_checksummed("ordinal 1\norigin a\n").unwrap();
         let good = file.read().unwrap().unwrap();
         for place in 0..good.len() {
             for bit in 0..8 {
                 let mut bad = good.clone();
                 bad[place] ^= 1 << bit;
                 fs::write(file.path(), &bad).unwrap();
-                let error = file.read_sealed().unwrap_err();
+                let error = file.read_checksummed().unwrap_err();
                 assert!(
                     matches!(error, Error::Damaged { .. }),
                     "byte {place} bit {bit}: {error}"
@@ -278,12 +281,12 @@ mod tests {
     fn a_sealed_text_cut_anywhere_is_found() {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("identity"));
-        file.replace_sealed("ordinal 1\norigin a\n").unwrap();
+        file.replace_checksummed("ordinal 1\norigin a\n").unwrap();
         let good = file.read().unwrap().unwrap();
         for length in 0..good.len() {
             fs::write(file.path(), &good[..length]).unwrap();
             assert!(
-                matches!(file.read_sealed(), Err(Error::Damaged { .. })),
+                matches!(file.read_checksummed(), Err(Error::Damaged { .. })),
                 "length {length}"
             );
         }

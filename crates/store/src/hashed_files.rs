@@ -27,14 +27,14 @@ pub struct HashedFiles {
 
 /// How much of a file has arrived.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ArrivedBytes {
+pub enum TransferState {
     /// This many bytes have arrived. The next ones must begin there.
-    Part(u64),
+    Partial(u64),
     /// The file is complete and will survive a power cut.
-    Whole,
+    Complete,
     /// All bytes have arrived, but the file's name is not their hash. They were deleted, and the transfer must start
     /// again.
-    Wrong,
+    HashMismatch,
 }
 
 impl HashedFiles {
@@ -77,9 +77,9 @@ impl HashedFiles {
         size: u64,
         offset: u64,
         bytes: &[u8],
-    ) -> Result<ArrivedBytes, Error> {
+    ) -> Result<TransferState, Error> {
         if self.has(hash) {
-            return Ok(ArrivedBytes::Whole);
+            return Ok(TransferState::Complete);
         }
         let guard = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let part_file = self.path(hash).with_extension("part");
@@ -88,7 +88,7 @@ impl HashedFiles {
         let added = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
         let new_len = old_len.saturating_add(added);
         if old_len != offset || new_len > size {
-            return Ok(ArrivedBytes::Part(old_len));
+            return Ok(TransferState::Partial(old_len));
         }
         let mut file = OpenOptions::new()
             .append(true)
@@ -98,15 +98,15 @@ impl HashedFiles {
         file.write_all(bytes).map_err(write_error)?;
         drop(file);
         if new_len < size {
-            return Ok(ArrivedBytes::Part(new_len));
+            return Ok(TransferState::Partial(new_len));
         }
         let content = fs::read(&part_file).map_err(write_error)?;
         fs::remove_file(&part_file).map_err(write_error)?;
         drop(guard);
         Ok(if self.put(hash, &content)? {
-            ArrivedBytes::Whole
+            TransferState::Complete
         } else {
-            ArrivedBytes::Wrong
+            TransferState::HashMismatch
         })
     }
 
@@ -154,26 +154,26 @@ mod tests {
 
         assert_eq!(
             files.append(&hash, size, 0, &bytes[..9]).unwrap(),
-            ArrivedBytes::Part(9)
+            TransferState::Partial(9)
         );
         // The first bytes sent once more, and bytes that come too early.
         assert_eq!(
             files.append(&hash, size, 0, &bytes[..9]).unwrap(),
-            ArrivedBytes::Part(9)
+            TransferState::Partial(9)
         );
         assert_eq!(
             files.append(&hash, size, 12, &bytes[12..]).unwrap(),
-            ArrivedBytes::Part(9)
+            TransferState::Partial(9)
         );
         assert_eq!(files.read(&hash).unwrap(), None);
         assert_eq!(
             files.append(&hash, size, 9, &bytes[9..]).unwrap(),
-            ArrivedBytes::Whole
+            TransferState::Complete
         );
         assert_eq!(files.read(&hash).unwrap().as_deref(), Some(&bytes[..]));
         assert_eq!(
             files.append(&hash, size, 0, &[]).unwrap(),
-            ArrivedBytes::Whole
+            TransferState::Complete
         );
     }
 
@@ -205,12 +205,12 @@ mod tests {
         assert!(!files.put(&hash, b"something else").unwrap());
         assert_eq!(
             files.append(&hash, 4, 0, b"else").unwrap(),
-            ArrivedBytes::Wrong
+            TransferState::HashMismatch
         );
         assert!(!files.has(&hash));
         assert_eq!(
             files.append(&hash, 4, 0, b"el").unwrap(),
-            ArrivedBytes::Part(2)
+            TransferState::Partial(2)
         );
     }
 }

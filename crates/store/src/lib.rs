@@ -40,11 +40,11 @@ mod stats;
 pub use directory::{DataDir, DiskSpace};
 pub use error::Error;
 pub use files::{DurableFile, write_durably};
-pub use hashed_files::{ArrivedBytes, HashedFiles};
+pub use hashed_files::{HashedFiles, TransferState};
 pub use identity::{Identity, Incarnation};
 pub use log::{
-    BootId, Bounds, Callback, Entry, Group, LogDb, LogObserver, LogOptions, Position, PurgePoint,
-    Recovery,
+    BootId, Bounds, Callback, Entry, GroupCommit, LogDb, LogObserver, LogOptions, Position,
+    PurgePoint, Recovery,
 };
 pub use state::{Change, CheckpointFile, StateDb, StateSnapshot, StateStore, Visit};
 pub use stats::DatabaseStats;

@@ -130,14 +130,14 @@ mod tests {
             state.get("unit", b"P-1").unwrap(),
             Some(b"reported".to_vec())
         );
-        assert_eq!(state.erased().unwrap(), None);
-        state.set_erased(b"1").unwrap();
+        assert_eq!(state.erasure_mark().unwrap(), None);
+        state.set_erasure_mark(b"1").unwrap();
         drop((state, store));
 
         // The files are rewritten although nothing was written since the state was opened.
         let state = open().current();
         assert!(state.rewrite().unwrap());
-        assert_eq!(state.erased().unwrap().as_deref(), Some(&b"1"[..]));
+        assert_eq!(state.erasure_mark().unwrap().as_deref(), Some(&b"1"[..]));
         let mut rows = 0;
         let mut count = |_: &[u8], _: &[u8]| {
             rows += 1;

@@ -22,7 +22,7 @@ fn open(folder: &Path) -> (LogDb, DataDir) {
         incarnation: Incarnation::from_bytes([1; 16]),
     };
     if directory.identity().expect("identity").is_none() {
-        directory.adopt(&identity).expect("adopt");
+        directory.write_identity(&identity).expect("adopt");
     }
     let options = LogOptions {
         boot: BootId::current().expect("boot id"),

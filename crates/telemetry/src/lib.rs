@@ -21,4 +21,4 @@ pub use labels::{
     CertificateUse, CosignResult, DeskAccess, ExportFormat, ForwardResult, ImageRefusal, Label,
     Lane, Level, NodeCheck, RejectReason, Standing, SubmissionOutcome, WorkQueue,
 };
-pub use metrics::{Metrics, Names};
+pub use metrics::{LabelValues, Metrics};

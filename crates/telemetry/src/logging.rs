@@ -54,9 +54,9 @@ pub fn check_filter(filter: &str) -> Result<(), LoggingError> {
 
 /// Changes which lines are written, while the process runs.
 #[derive(Debug)]
-pub struct Levels(reload::Handle<EnvFilter, Registry>);
+pub struct FilterHandle(reload::Handle<EnvFilter, Registry>);
 
-impl Levels {
+impl FilterHandle {
     /// Writes the lines that `filter` selects from now on. The filter has the same form as for
     /// [`init`].
     pub fn set(&self, filter: &str) -> Result<(), LoggingError> {
@@ -75,7 +75,7 @@ pub fn init(
     filter: &str,
     traces: Option<&Traces>,
     stdout: QueuedOutput,
-) -> Result<Levels, LoggingError> {
+) -> Result<FilterHandle, LoggingError> {
     let filter = parse(filter)?;
     let is_text = match format {
         Format::Text => true,
@@ -105,12 +105,12 @@ fn subscriber(
     filter: EnvFilter,
     lines: BoxedLayer,
     traces: Option<&Traces>,
-) -> (impl SubscriberInitExt, Levels) {
+) -> (impl SubscriberInitExt, FilterHandle) {
     let (filter, levels) = reload::Layer::new(filter);
     let mut layers = vec![lines.with_filter(filter).boxed()];
     layers.extend(traces.map(Traces::layer));
     let subscriber = tracing_subscriber::registry().with(layers);
-    (subscriber, Levels(levels))
+    (subscriber, FilterHandle(levels))
 }
 
 fn as_text<M>(colours: bool, stream: M) -> BoxedLayer

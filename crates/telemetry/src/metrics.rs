@@ -17,7 +17,7 @@ use crate::output;
 
 /// Names that become label values, known when a node starts.
 #[derive(Debug, Clone, Copy)]
-pub struct Names<'a> {
+pub struct LabelValues<'a> {
     /// Codes of all refusals.
     pub refusal_codes: &'a [&'a str],
     /// Ids of the other nodes of the cluster, as far as they are known.
@@ -41,7 +41,7 @@ macro_rules! metrics {
 
         impl Metrics {
             /// Builds and registers every metric; every series of a closed set exists at zero from here on.
-            pub fn new($names: Names<'_>) -> Result<Self, MetricsError> {
+            pub fn new($names: LabelValues<'_>) -> Result<Self, MetricsError> {
                 let registry = Registry::new();
                 registry.register(Box::new(ProcessCollector::for_self()))?;
                 let make = Builder(&registry);
@@ -244,7 +244,7 @@ The canary (port 7310) and the backups (port 7320) have their own:
 ";
 
     fn metrics() -> Metrics {
-        let metrics = Metrics::new(Names {
+        let metrics = Metrics::new(LabelValues {
             refusal_codes: &["malformed", "stale"],
             peers: &["n2", "n3"],
             witnesses: &["w1"],

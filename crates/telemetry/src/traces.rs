@@ -74,7 +74,7 @@ impl Traces {
 }
 
 /// The header value for the next node, so that its spans belong to the trace of this one.
-pub fn parent() -> Option<String> {
+pub fn current_parent() -> Option<String> {
     let span = Span::current();
     if span.is_disabled() {
         return None;
@@ -85,7 +85,7 @@ pub fn parent() -> Option<String> {
 }
 
 /// Makes a span part of the trace that another node has named.
-pub fn follow(span: &Span, parent: &str) {
+pub fn set_parent(span: &Span, parent: &str) {
     if !span.is_disabled() {
         let headers = HashMap::from([(HEADER.to_owned(), parent.to_owned())]);
         let context = TraceContextPropagator::new().extract(&headers);

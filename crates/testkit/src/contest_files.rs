@@ -18,7 +18,7 @@ use caucus::{
     Cell, ColumnId, ContestId, County, CountyId, CountyWorth, Delegation, GroupId, Kind, Method,
     Needs, Roster, Rules, SheetId, TOKEN_MAX, Unit, UnitId, Worksheet,
 };
-use release::{FieldError, NightCount, ReleaseError, Row, State, Table, table_in};
+use release::{CountState, FieldError, NightCount, ReleaseError, Row, Table, table_in};
 
 /// Whether a folder contains files of this kind.
 pub(crate) fn has_contests(folder: &Path) -> bool {
@@ -52,7 +52,7 @@ pub(crate) fn read(folder: &Path) -> Result<NightCount, ReleaseError> {
     for row in turnout.iter().flat_map(Table::rows) {
         figures.add_turnout(row)?;
     }
-    let state = State {
+    let state = CountState {
         name: "votes".to_owned(),
         sheets: figures.into_sheets(),
         warnings: Vec::new(),

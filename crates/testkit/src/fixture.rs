@@ -45,9 +45,9 @@ const AUTHORITY_THRESHOLD: u64 = 2;
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Person {
     /// A person of the manifest: a role and a number from 1.
-    Of(Role, u8),
+    Staff(Role, u8),
     /// A person whose key is in the roll, by unit and slot.
-    For(UnitId, Slot),
+    Unit(UnitId, Slot),
 }
 
 /// A night's election with all of its keys.
@@ -125,8 +125,8 @@ impl Fixture {
     pub fn key(&self, person: &Person) -> SignerKey {
         let keys = KeyDeriver { seed: self.seed };
         match person {
-            Person::Of(role, number) => keys.person(*role, *number),
-            Person::For(unit, slot) => keys.chair(unit, *slot),
+            Person::Staff(role, number) => keys.person(*role, *number),
+            Person::Unit(unit, slot) => keys.chair(unit, *slot),
         }
     }
 
@@ -203,7 +203,7 @@ impl Fixture {
                 evidence: Vec::new(),
             },
         };
-        let chair = Person::For(unit.clone(), Slot::A);
+        let chair = Person::Unit(unit.clone(), Slot::A);
         self.sign(&Leaf::from(submission), &[chair])
     }
 

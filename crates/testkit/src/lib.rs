@@ -35,7 +35,7 @@ pub use contest::Contest;
 pub use drill::Random;
 pub use drill::sheets::Slip;
 pub use fixture::{Fixture, Person};
-pub use mail_server::{MailKind, MailServer, Trouble};
+pub use mail_server::{MailFailure, MailProvider, MailServer};
 pub use night::{Night, Report};
 pub use program::{Answer, Program};
 pub use release::{Published, ReleaseError};

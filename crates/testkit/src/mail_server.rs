@@ -10,7 +10,7 @@ use note::b64;
 
 /// The service that the server imitates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum MailKind {
+pub enum MailProvider {
     /// Accepts only tokens, does not keep keywords, and moves messages.
     Exchange,
     /// Accepts passwords and tokens and keeps keywords, but a search by keyword finds nothing.
@@ -19,13 +19,13 @@ pub enum MailKind {
 
 /// How a command fails.
 #[derive(Debug, Clone)]
-pub enum Trouble {
+pub enum MailFailure {
     /// Answers `NO` with this text.
-    Refuses(&'static str),
+    Refusal(&'static str),
     /// Answers `BYE` with this text and closes the connection.
-    Leaves(&'static str),
+    Bye(&'static str),
     /// Closes the connection without an answer.
-    Closes,
+    Disconnect,
 }
 
 /// A mail server with one user.
@@ -38,11 +38,11 @@ pub struct MailServer {
 
 #[derive(Debug)]
 struct State {
-    kind: MailKind,
+    kind: MailProvider,
     secret: String,
     folders: BTreeMap<String, BTreeMap<u32, Message>>,
     last_uid: u32,
-    failure: Option<(String, Trouble)>,
+    failure: Option<(String, MailFailure)>,
     commands: Vec<String>,
 }
 
@@ -58,7 +58,7 @@ type Reply = (Vec<u8>, String);
 impl MailServer {
     /// Starts one whose user has this password or token, with these messages in the inbox.
     pub fn start(
-        kind: MailKind,
+        kind: MailProvider,
         secret: &str,
         mails: impl IntoIterator<Item = Vec<u8>>,
     ) -> io::Result<Self> {
@@ -98,7 +98,7 @@ impl MailServer {
     }
 
     /// Commands that begin with `command` fail from now on.
-    pub fn fail(&self, command: &str, failure: Trouble) {
+    pub fn fail(&self, command: &str, failure: MailFailure) {
         lock(&self.state).failure = Some((command.to_owned(), failure));
     }
 
@@ -135,11 +135,11 @@ fn serve(state: &Mutex<State>, stream: TcpStream) -> io::Result<()> {
         let failure = lock(state).failure.clone();
         let failure = failure.filter(|(failing, _)| command.starts_with(failing.as_str()));
         let (untagged, result) = match failure {
-            Some((_, Trouble::Closes)) => return Ok(()),
-            Some((_, Trouble::Leaves(why))) => {
+            Some((_, MailFailure::Disconnect)) => return Ok(()),
+            Some((_, MailFailure::Bye(why))) => {
                 return write!(writer, "* BYE {why}\r\n");
             }
-            Some((_, Trouble::Refuses(why))) => (Vec::new(), format!("NO {why}")),
+            Some((_, MailFailure::Refusal(why))) => (Vec::new(), format!("NO {why}")),
             None if command.starts_with("AUTHENTICATE ") => {
                 writer.write_all(b"+ \r\n")?;
                 let answer = lines.next().transpose()?.unwrap_or_default();
@@ -174,7 +174,7 @@ impl State {
         if command.ends_with("XOAUTH2") {
             answer.ends_with(&format!("\x01auth=Bearer {}\x01\x01", self.secret))
         } else {
-            self.kind == MailKind::Gmail && answer.ends_with(&format!("\0{}", self.secret))
+            self.kind == MailProvider::Gmail && answer.ends_with(&format!("\0{}", self.secret))
         }
     }
 
@@ -188,7 +188,7 @@ impl State {
         let uid_set = words.next().unwrap_or_default();
         match verb {
             "LOGIN" => {
-                let is_valid = self.kind == MailKind::Gmail && name == self.secret;
+                let is_valid = self.kind == MailProvider::Gmail && name == self.secret;
                 (Vec::new(), sign_in_result(is_valid))
             }
             "SELECT" => self.select(name, folder),
@@ -211,8 +211,8 @@ impl State {
         };
         name.clone_into(folder);
         let keywords = match self.kind {
-            MailKind::Exchange => "$MDNSent",
-            MailKind::Gmail => r"$NotPhishing $Phishing \*",
+            MailProvider::Exchange => "$MDNSent",
+            MailProvider::Gmail => r"$NotPhishing $Phishing \*",
         };
         ok_reply(&format!(
             "* {} EXISTS\r\n* 0 RECENT\r\n* FLAGS (\\Seen \\Answered \\Flagged \\Deleted \\Draft)\r\n\
@@ -224,7 +224,7 @@ impl State {
 
     fn search(&self, folder: &str, command: &str) -> Reply {
         let by_keyword = command.contains("KEYWORD");
-        if by_keyword && self.kind == MailKind::Exchange {
+        if by_keyword && self.kind == MailProvider::Exchange {
             return bad_reply();
         }
         let messages = self.folders.get(folder).into_iter();
@@ -254,7 +254,7 @@ impl State {
         let flags = command.rsplit('(').next().unwrap_or_default();
         let flags = flags.trim_end_matches(')').split(' ');
         let flags: Vec<String> = flags.map(str::to_owned).collect();
-        if self.kind == MailKind::Exchange && flags.iter().any(|flag| !flag.starts_with('\\')) {
+        if self.kind == MailProvider::Exchange && flags.iter().any(|flag| !flag.starts_with('\\')) {
             return bad_reply();
         }
         let messages = self.folders.get_mut(folder).into_iter().flatten();

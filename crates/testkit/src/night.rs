@@ -139,7 +139,7 @@ impl Night {
         if contest_files::has_contests(folder) {
             contest_files::read(folder).map(Self::from_count)
         } else if has_vote_files(folder) {
-            Self::counted(folder)
+            Self::from_vote_files(folder)
         } else {
             Self::from_release(folder)
         }
@@ -153,7 +153,7 @@ impl Night {
 
     /// A real night that was a simple count. A unit's first sheet is its report. A different sheet in a later
     /// state is a correction.
-    pub fn counted(folder: &Path) -> Result<Self, ReleaseError> {
+    pub fn from_vote_files(folder: &Path) -> Result<Self, ReleaseError> {
         NightCount::read(folder).map(Self::from_count)
     }
 

@@ -33,7 +33,7 @@ pub fn free(count: usize) -> io::Result<Vec<SocketAddr>> {
 }
 
 /// Reserves 32 free ports in a row for this process, and returns the first.
-pub fn row() -> io::Result<u16> {
+pub fn free_block() -> io::Result<u16> {
     let mut reserved = RESERVED.lock().unwrap_or_else(PoisonError::into_inner);
     loop {
         reserved.reserve_block()?;

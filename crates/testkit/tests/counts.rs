@@ -19,7 +19,7 @@ fn real_nights_have_every_precinct_and_every_vote() {
         ("ia-2012-gop", 99, 122_120),
         ("mn-2012-gop", 4_088, 48_279),
     ] {
-        let night = Night::counted(&nights.join(name)).unwrap();
+        let night = Night::from_vote_files(&nights.join(name)).unwrap();
         let counted = night.reports.iter().map(|report| {
             let result = night.rules.form().result();
             report.worksheet.total(result)
@@ -42,7 +42,7 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
         "bo-2019-potosi",
     ] {
         let folder = nights.join(name);
-        let night = Night::counted(&folder).unwrap();
+        let night = Night::from_vote_files(&folder).unwrap();
         let newest: BTreeMap<_, _> = night.states().flatten().map(|it| (&it.unit, it)).collect();
         let sheets = newest
             .values()

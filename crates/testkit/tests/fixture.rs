@@ -62,14 +62,14 @@ fn a_receipt_over_two_leaves_verifies_with_a_majority_and_not_without() {
 fn people_and_strangers_have_different_keys() {
     let fixture = Fixture::small();
     let key = |person: &Person| fixture.key(person).verifier().clone();
-    let operator = key(&Person::Of(Role::Operator, 1));
+    let operator = key(&Person::Staff(Role::Operator, 1));
     assert!(
         fixture
             .content
             .keys_of(Role::Operator)
             .any(|known| *known == operator)
     );
-    let stranger = key(&Person::Of(Role::Operator, 9));
+    let stranger = key(&Person::Staff(Role::Operator, 9));
     assert!(
         fixture
             .content

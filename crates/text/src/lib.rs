@@ -16,5 +16,5 @@ mod words;
 pub use encoding::{NotText, decode, windows_1252};
 pub use lines::{Lines, lines};
 pub use number::{DecimalMark, is_digits, whole_digits, without_exponent};
-pub use typography::{name, straighten_quotes};
+pub use typography::{normalize_name, straighten_quotes};
 pub use words::{has_any, is_among, words};

@@ -1,6 +1,6 @@
 //! Files of lines, such as rosters and rule files. Their grammar allows only one way to write spaces.
 
-use crate::typography::name;
+use crate::typography::normalize_name;
 
 /// The non-empty lines of a text, with their line numbers in the file.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -26,7 +26,7 @@ pub fn lines(text: &str) -> Lines {
     };
     for line in text.split_terminator('\n') {
         result.line_count = result.line_count.saturating_add(1);
-        let line = name(line);
+        let line = normalize_name(line);
         if !line.is_empty() {
             result.text.push_str(&line);
             result.text.push('\n');
@@ -39,7 +39,7 @@ pub fn lines(text: &str) -> Lines {
 impl Lines {
     /// Converts a line number of [`Self::text`] to the line number in the file. A line that is missing
     /// at the end gets the number that it would have.
-    pub fn in_file(&self, line: u32) -> u32 {
+    pub fn file_line(&self, line: u32) -> u32 {
         let position = usize::try_from(line.saturating_sub(1)).ok();
         let number = position.and_then(|position| self.numbers.get(position));
         number
@@ -57,7 +57,7 @@ mod tests {
         let saved = "heading \n\n \t\ncounty\t1\u{a0}2\n  unit Jose\u{301}";
         let lines = lines(saved);
         assert_eq!(lines.text, "heading\ncounty 1 2\nunit Jos\u{e9}\n");
-        let numbers: Vec<u32> = (1..=4).map(|line| lines.in_file(line)).collect();
+        let numbers: Vec<u32> = (1..=4).map(|line| lines.file_line(line)).collect();
         assert_eq!(numbers, [1, 4, 5, 6]);
     }
 

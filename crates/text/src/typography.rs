@@ -5,7 +5,7 @@ use icu_normalizer::ComposingNormalizerBorrowed;
 /// Normalises a name. An accent and its letter become one character (NFC), and all spaces become plain
 /// ones, with none at either end. macOS stores `é` as two characters, and web pages contain
 /// non-breaking spaces.
-pub fn name(text: &str) -> String {
+pub fn normalize_name(text: &str) -> String {
     let text = ComposingNormalizerBorrowed::new_nfc().normalize(text);
     let plain = |character: char| match character {
         '\t' => ' ',
@@ -48,9 +48,9 @@ mod tests {
             " Julia\u{301}n\u{a0}Castro\t",
             "Julián\u{3000}Castro",
         ] {
-            assert_eq!(name(text), "Julián Castro");
+            assert_eq!(normalize_name(text), "Julián Castro");
         }
-        assert_eq!(name("O’Brien"), "O’Brien");
+        assert_eq!(normalize_name("O’Brien"), "O’Brien");
     }
 
     #[test]

@@ -48,7 +48,7 @@ pub fn write_rules(root: &Path, folder: &Path) -> anyhow::Result<()> {
 }
 
 /// Every metric that a dashboard or an alert rule names, without the suffixes that a histogram adds.
-pub fn metrics_named(root: &Path) -> anyhow::Result<BTreeSet<String>> {
+pub fn referenced_metrics(root: &Path) -> anyhow::Result<BTreeSet<String>> {
     let mut texts = all_expressions(root)?;
     for path in files_with_extension(&root.join("ops/prometheus/rules"), "yml")? {
         let rules = fs::read_to_string(&path)?;

@@ -127,7 +127,7 @@ mod tests {
     }
 
     fn authority() -> [Person; 2] {
-        [1, 2].map(|number| Person::Of(Role::Authority, number))
+        [1, 2].map(|number| Person::Staff(Role::Authority, number))
     }
 
     /// The version after `before`, with other people as its authority if they are given.
@@ -151,7 +151,7 @@ mod tests {
         let first = &fixture.manifest;
         let second = next(&fixture, &fixture.content);
         let second = fixture.sign(&second.into(), &authority());
-        let key = fixture.key(&Person::Of(Role::Admin, 1));
+        let key = fixture.key(&Person::Staff(Role::Admin, 1));
         let strange = SignedNote::assemble("no manifest\n", vec![key.sign("no manifest\n")]);
         let strange = strange.unwrap();
         let sifted =

@@ -109,14 +109,14 @@ impl PeerCalls {
         level: RuleLevel,
         authentic: bool,
     ) -> ForwardAnswer<Outcome> {
-        let command = match replica::codec::encode_raising(command.clone(), level) {
+        let command = match replica::codec::encode_with_level(command.clone(), level) {
             Ok(command) => command,
             Err(error) => return ForwardAnswer::NoAnswer(error.to_string()),
         };
         let deadline = replica::deadline_for(command.len(), FORWARD_TIMEOUT);
         let answer = self.call_peer(peer, deadline, |mut client| async move {
             let mut request = Request::new(ForwardRequest { command, authentic });
-            let parent = traces::parent().and_then(|parent| parent.parse().ok());
+            let parent = traces::current_parent().and_then(|parent| parent.parse().ok());
             if let Some(parent) = parent {
                 request.metadata_mut().insert(traces::HEADER, parent);
             }

@@ -15,7 +15,7 @@ use witness::gate::{Asked, Decision};
 use witness::gossip::Stand;
 
 use crate::Core;
-use crate::cosigning::cosigner::{self, Answer};
+use crate::cosigning::cosigner::{self, SignOutcome};
 use crate::cosigning::stop::StopKind;
 
 /// How long a node waits until its own disk has stored the tree that it should sign, and then the signature before: a
@@ -54,7 +54,7 @@ async fn try_sign(core: &Arc<Core>, caller: u64, tree: Asked) -> CosignAnswer {
     let task_core = Arc::clone(core);
     let decision = permit.run(move || {
         let state = task_core.replica.state();
-        state.read_at_once(|tables| decide(&task_core, &View::new(tables), caller, tree))
+        state.read_snapshot(|tables| decide(&task_core, &View::new(tables), caller, tree))
     });
     match decision.await {
         Ok(Ok(result)) => result,
@@ -129,9 +129,10 @@ fn decide<T: Tables>(
     // Reported while the cosigner is locked, so that the trace has the signatures in their order.
     let on_sign = |event: &Event| core.replica.emit(event);
     let cosigner = &core.disk.cosigner;
-    let answer = cosigner.consider(tree, durable, |size| view.root_at(size), clocks, on_sign)?;
+    let answer =
+        cosigner.sign_if_allowed(tree, durable, |size| view.root_at(size), clocks, on_sign)?;
     Ok(match answer {
-        Answer::Signed(line) => {
+        SignOutcome::Signed(line) => {
             let checkpoint = Checkpoint {
                 origin: core.whoami.origin.clone(),
                 size: tree.size,
@@ -141,8 +142,8 @@ fn decide<T: Tables>(
             verified.remember_own(cosigner.verifier(), &checkpoint, &line);
             Ok(line)
         }
-        Answer::Stopped => Err(Refusal::Stopped),
-        Answer::Declined(decision) => handle_declined(core, caller, tree, decision),
+        SignOutcome::Stopped => Err(Refusal::Stopped),
+        SignOutcome::Declined(decision) => handle_declined(core, caller, tree, decision),
     })
 }
 

@@ -21,36 +21,36 @@ use crate::process::start_error::StartError;
 mod power_loss;
 
 /// A text file that is always replaced as a whole. The cosigner stores its memory in such files.
-pub trait SealedFile {
+pub trait ChecksummedFile {
     /// The text, or `None` if there is no such file. When this returns, the result survives a power failure.
-    fn read_sealed(&self) -> Result<Option<String>, store::Error>;
+    fn read_checksummed(&self) -> Result<Option<String>, store::Error>;
 
     /// Replaces the text. When this returns, the new text survives a power failure.
-    fn replace_sealed(&self, text: &str) -> Result<(), store::Error>;
+    fn replace_checksummed(&self, text: &str) -> Result<(), store::Error>;
 
-    /// Like [`SealedFile::replace_sealed`], for a text that changes with every signature.
-    fn overwrite_sealed(&self, text: &str) -> Result<(), store::Error> {
-        self.replace_sealed(text)
+    /// Like [`ChecksummedFile::replace_checksummed`], for a text that changes with every signature.
+    fn overwrite_checksummed(&self, text: &str) -> Result<(), store::Error> {
+        self.replace_checksummed(text)
     }
 
     /// Removes the text. When this returns, the removal survives a power failure.
-    fn remove_sealed(&self) -> Result<(), store::Error>;
+    fn remove_checksummed(&self) -> Result<(), store::Error>;
 }
 
-impl SealedFile for DurableFile {
-    fn read_sealed(&self) -> Result<Option<String>, store::Error> {
-        Self::read_sealed(self)
+impl ChecksummedFile for DurableFile {
+    fn read_checksummed(&self) -> Result<Option<String>, store::Error> {
+        Self::read_checksummed(self)
     }
 
-    fn replace_sealed(&self, text: &str) -> Result<(), store::Error> {
-        Self::replace_sealed(self, text)
+    fn replace_checksummed(&self, text: &str) -> Result<(), store::Error> {
+        Self::replace_checksummed(self, text)
     }
 
-    fn overwrite_sealed(&self, text: &str) -> Result<(), store::Error> {
-        Self::overwrite_sealed(self, text)
+    fn overwrite_checksummed(&self, text: &str) -> Result<(), store::Error> {
+        Self::overwrite_checksummed(self, text)
     }
 
-    fn remove_sealed(&self) -> Result<(), store::Error> {
+    fn remove_checksummed(&self) -> Result<(), store::Error> {
         self.remove()
     }
 }
@@ -86,7 +86,7 @@ struct CosignerMemory {
 
 /// The answer to a request to sign.
 #[derive(Debug)]
-pub enum Answer {
+pub enum SignOutcome {
     /// A cosignature. Its content is on disk.
     Signed(SignatureLine),
     /// The gate decided not to sign.
@@ -106,7 +106,7 @@ pub enum CosignError {
     Disk(#[from] store::Error),
 }
 
-impl<F: SealedFile> Cosigner<F> {
+impl<F: ChecksummedFile> Cosigner<F> {
     /// Opens the record of what the key has signed. `is_fresh` means that the data directory has no owner yet. Only then
     /// may the record be missing, because without it the key could sign contradicting trees.
     pub fn open(
@@ -116,10 +116,10 @@ impl<F: SealedFile> Cosigner<F> {
         is_fresh: bool,
     ) -> Result<Self, StartError> {
         let (state, stop) = files;
-        let text = state.read_sealed()?;
+        let text = state.read_checksummed()?;
         let last = match text.as_deref() {
             None if is_fresh => {
-                state.replace_sealed(EMPTY_STATE)?;
+                state.replace_checksummed(EMPTY_STATE)?;
                 None
             }
             None => {
@@ -138,7 +138,7 @@ impl<F: SealedFile> Cosigner<F> {
                 Some(last)
             }
         };
-        let stopped = stop.read_sealed()?;
+        let stopped = stop.read_checksummed()?;
         let stopped = stopped.as_deref().map(CosigningStop::parse);
         Ok(Self {
             key,
@@ -161,17 +161,17 @@ impl<F: SealedFile> Cosigner<F> {
     /// Decides whether this node cosigns `tree`, and signs. `durable_size` is the size of the tree that this node's own
     /// disk stores completely. `root_at` gives its own root at a size. `on_sign` is called before each signature, one at
     /// a time. Blocks for an fsync.
-    pub fn consider(
+    pub fn sign_if_allowed(
         &self,
         tree: Asked,
         durable_size: TreeSize,
         root_at: impl Fn(TreeSize) -> Result<Option<Hash>, Fault>,
         clocks: Clocks,
         on_sign: impl FnOnce(&Event),
-    ) -> Result<Answer, CosignError> {
+    ) -> Result<SignOutcome, CosignError> {
         let files = lock(&self.files);
         if self.stopped().is_some() {
-            return Ok(Answer::Stopped);
+            return Ok(SignOutcome::Stopped);
         }
         let last = lock(&self.memory).last;
         let own_root = |size: TreeSize| {
@@ -193,7 +193,7 @@ impl<F: SealedFile> Cosigner<F> {
                 // directory was then replaced, the node could sign another root for the same size.
                 if last != Some(state) {
                     lock(&self.memory).flush_start = Some(Instant::now());
-                    let flushed = files.state.overwrite_sealed(&state.to_text());
+                    let flushed = files.state.overwrite_checksummed(&state.to_text());
                     lock(&self.memory).flush_start = None;
                     flushed?;
                 }
@@ -202,13 +202,13 @@ impl<F: SealedFile> Cosigner<F> {
                 on_sign(&Event::cosigned(tree.size, &tree.root, durable_size));
                 let mut memory = lock(&self.memory);
                 memory.last = Some(state);
-                Ok(Answer::Signed(self.sign(&mut memory, &state)))
+                Ok(SignOutcome::Signed(self.sign(&mut memory, &state)))
             }
             decision @ (Decision::NotYet
             | Decision::Behind { .. }
             | Decision::Mismatch { .. }
             | Decision::Rewrite { .. }
-            | Decision::Clock { .. }) => Ok(Answer::Declined(decision)),
+            | Decision::Clock { .. }) => Ok(SignOutcome::Declined(decision)),
         }
     }
 
@@ -219,8 +219,8 @@ impl<F: SealedFile> Cosigner<F> {
             return Ok(());
         };
         // A signature overwrites the file, but replaces it when the tree's size gains a digit. Both ways must work.
-        files.state.replace_sealed(&text)?;
-        files.state.overwrite_sealed(&text)
+        files.state.replace_checksummed(&text)?;
+        files.state.overwrite_checksummed(&text)
     }
 
     /// Stops signing until [`Cosigner::resume`], or until an operator removes `cosigning.stopped` and restarts the
@@ -239,7 +239,7 @@ impl<F: SealedFile> Cosigner<F> {
         let files = lock(&self.files);
         // Another reason may have replaced this one meanwhile.
         if let Some(newest) = self.stopped() {
-            files.stop.replace_sealed(&newest.to_text())?;
+            files.stop.replace_checksummed(&newest.to_text())?;
         }
         Ok(true)
     }
@@ -251,7 +251,7 @@ impl<F: SealedFile> Cosigner<F> {
             return Ok(false);
         }
         // This comes before the next signature. After a crash, the node is either still stopped or has resumed.
-        files.stop.remove_sealed()?;
+        files.stop.remove_checksummed()?;
         // A new reason that came during the removal stays. Its caller waits to write it.
         let removed = lock(&self.memory)
             .stopped
@@ -348,14 +348,14 @@ mod tests {
         Cosigner::open(key, origin, (state, stop), is_fresh)
     }
 
-    fn ask(cosigner: &Cosigner, size: u64, asked_root: Hash) -> Answer {
+    fn ask(cosigner: &Cosigner, size: u64, asked_root: Hash) -> SignOutcome {
         let tree = Asked {
             size: TreeSize::new(size),
             root: asked_root,
         };
         let own = |size| Ok(Some(root(size)));
         cosigner
-            .consider(
+            .sign_if_allowed(
                 tree,
                 TreeSize::new(50),
                 own,
@@ -380,7 +380,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let cosigner = open(folder.path(), true).unwrap();
         let size = TreeSize::new(7);
-        let Answer::Signed(line) = ask(&cosigner, 7, root(size)) else {
+        let SignOutcome::Signed(line) = ask(&cosigner, 7, root(size)) else {
             panic!("not signed")
         };
         let (checkpoint, last) = cosigner.last_signed().unwrap();
@@ -393,7 +393,9 @@ mod tests {
         drop(cosigner);
         let reopened = open(folder.path(), false).unwrap();
         let smaller = ask(&reopened, 6, root(TreeSize::new(6)));
-        assert!(matches!(smaller, Answer::Declined(Decision::Behind { signed }) if signed == size));
+        assert!(
+            matches!(smaller, SignOutcome::Declined(Decision::Behind { signed }) if signed == size)
+        );
     }
 
     #[test]
@@ -401,10 +403,10 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let cosigner = open(folder.path(), true).unwrap();
         let beyond = ask(&cosigner, 51, root(TreeSize::new(51)));
-        assert!(matches!(beyond, Answer::Declined(Decision::NotYet)));
+        assert!(matches!(beyond, SignOutcome::Declined(Decision::NotYet)));
         assert!(matches!(
             ask(&cosigner, 50, root(TreeSize::new(50))),
-            Answer::Signed(_)
+            SignOutcome::Signed(_)
         ));
     }
 
@@ -413,14 +415,14 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let cosigner = open(folder.path(), true).unwrap();
         let other = ask(&cosigner, 7, root(TreeSize::new(8)));
-        assert!(matches!(other, Answer::Declined(decision) if decision.stops()));
+        assert!(matches!(other, SignOutcome::Declined(decision) if decision.stops()));
         let stop = CosigningStop::new(StopKind::OtherTree, "another root at size 7");
         cosigner.stop(stop.clone()).unwrap();
         drop(cosigner);
         let reopened = open(folder.path(), false).unwrap();
         assert!(matches!(
             ask(&reopened, 7, root(TreeSize::new(7))),
-            Answer::Stopped
+            SignOutcome::Stopped
         ));
         assert_eq!(reopened.stopped(), Some(stop));
     }
@@ -437,7 +439,7 @@ mod tests {
         let reopened = open(folder.path(), false).unwrap();
         assert_eq!(reopened.stopped(), None);
         let answer = ask(&reopened, 7, root(TreeSize::new(7)));
-        assert!(matches!(answer, Answer::Signed(_)));
+        assert!(matches!(answer, SignOutcome::Signed(_)));
     }
 
     #[test]

@@ -130,7 +130,7 @@ mod tests {
 
     fn open() -> (tempfile::TempDir, Metrics, Evidence) {
         let folder = tempfile::tempdir().unwrap();
-        let names = telemetry::Names {
+        let names = telemetry::LabelValues {
             refusal_codes: &[],
             peers: &[],
             witnesses: &[],

@@ -13,7 +13,7 @@ use futures::future::BoxFuture;
 use ledger::{Fault, RuleLevel, Tables, View};
 use note::{SignatureLine, SignedCheckpoint, UnixSeconds};
 use proto::raft::{GossipRequest, GossipResponse};
-use replica::rocks::FrozenTables;
+use replica::rocks::TablesSnapshot;
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use witness::gossip::{Comparison, Stand, StateComparison};
@@ -105,7 +105,7 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
 }
 
 /// The information that this node sends to every peer.
-fn own_gossip(core: &Core, tables: &FrozenTables<'_>) -> Result<GossipResponse, Fault> {
+fn own_gossip(core: &Core, tables: &TablesSnapshot<'_>) -> Result<GossipResponse, Fault> {
     let encode = |signed: &SignedCheckpoint| Bytes::from(signed.to_bytes());
     let (cosigner, checkpoints) = (&core.disk.cosigner, &core.disk.checkpoints);
     let signed = cosigner.last_signed();
@@ -199,7 +199,7 @@ fn record_presence(core: &Core, peer: u64, peer_gossip: &GossipResponse) {
 /// Compares a peer's heads and digests with this node's, and acts on differences.
 fn compare(
     core: &Core,
-    tables: &FrozenTables<'_>,
+    tables: &TablesSnapshot<'_>,
     from: u64,
     peer_gossip: GossipResponse,
 ) -> Result<DigestMatches, Fault> {

@@ -38,7 +38,7 @@ impl SnapshotCheck {
             return Ok(());
         }
         tracing::info!("checking a state that came as a snapshot");
-        state.read_at_once(|tables| {
+        state.read_snapshot(|tables| {
             ledger::check(tables).map_err(|error| error.to_string())?;
             let Some(published) = published.map(SignedCheckpoint::checkpoint) else {
                 return Ok(());
@@ -69,7 +69,7 @@ mod tests {
     use bytes::Bytes;
     use ledger::{Changes, Command, Row, Table, UnixMillis};
     use merkle::{EMPTY_ROOT, TreeSize};
-    use replica::seams::{Image, Incoming, State};
+    use replica::interfaces::{Image, IncomingImage, State};
     use store::DataDir;
     use testkit::Fixture;
 
@@ -98,7 +98,7 @@ mod tests {
     }
 
     fn send(from: &RocksState, to: &RocksState) {
-        let image = from.freeze().unwrap();
+        let image = from.make_image().unwrap();
         let mut incoming = to.receive().unwrap();
         for file in image.files().unwrap() {
             incoming.create(&file.name).unwrap();

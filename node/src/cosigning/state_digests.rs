@@ -8,7 +8,7 @@ use bytes::Bytes;
 use ledger::{Fault, View};
 use merkle::{Hash, TreeSize};
 use proto::raft::{Digests, StatePosition};
-use replica::rocks::FrozenTables;
+use replica::rocks::TablesSnapshot;
 use witness::gossip::{OPEN_PLACES, Place};
 
 use crate::Core;
@@ -20,7 +20,7 @@ pub(crate) type DigestMatches = BTreeMap<Place, bool>;
 const MAX_POSITIONS: usize = OPEN_PLACES + 1;
 
 /// The digests of the current state, with their positions.
-pub(crate) fn newest(core: &Core, tables: &FrozenTables<'_>) -> Result<Digests, Fault> {
+pub(crate) fn newest(core: &Core, tables: &TablesSnapshot<'_>) -> Result<Digests, Fault> {
     let position = StatePosition {
         tree_size: View::new(tables).tree_size()?.get(),
         log_index: tables.applied_index()?.unwrap_or_default(),
@@ -31,7 +31,7 @@ pub(crate) fn newest(core: &Core, tables: &FrozenTables<'_>) -> Result<Digests, 
 /// The digests at the positions in another node's request, as far as this node has them.
 pub(crate) fn at_positions(
     core: &Core,
-    tables: &FrozenTables<'_>,
+    tables: &TablesSnapshot<'_>,
     positions: Vec<StatePosition>,
 ) -> Result<Vec<Digests>, Fault> {
     let positions = positions.into_iter().take(MAX_POSITIONS);
@@ -76,7 +76,7 @@ pub(crate) fn disputed_positions(core: &Core, peer: u64) -> impl Iterator<Item =
 /// Whether another node's digests equal this node's, for each place at which both nodes have one.
 pub(crate) fn compare(
     core: &Core,
-    tables: &FrozenTables<'_>,
+    tables: &TablesSnapshot<'_>,
     remote: impl Iterator<Item = Digests>,
 ) -> Result<DigestMatches, Fault> {
     let mut matches = BTreeMap::new();
@@ -98,7 +98,7 @@ pub(crate) fn compare(
 /// This node's digests at a position. They are empty if the node has not reached it or no longer has its digest.
 fn digests_at(
     core: &Core,
-    tables: &FrozenTables<'_>,
+    tables: &TablesSnapshot<'_>,
     position: StatePosition,
 ) -> Result<Digests, Fault> {
     let view = View::new(tables);

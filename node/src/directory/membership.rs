@@ -70,7 +70,7 @@ pub(crate) enum AdmitError {
 impl DirectoryMembership {
     /// Reads the decision for this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, StartError> {
-        let text = file.read_sealed()?;
+        let text = file.read_checksummed()?;
         if let Some(reason) = text.as_deref().and_then(|text| text.strip_prefix(EXCLUDED)) {
             return Err(exclusion_error(reason.trim()));
         }
@@ -98,7 +98,7 @@ impl DirectoryMembership {
             let file = lock(&self.file);
             // A change that was in progress must not admit it again.
             *lock(&self.membership) = Membership::Outside;
-            file.replace_sealed(&format!("{EXCLUDED}{reason}\n"))
+            file.replace_checksummed(&format!("{EXCLUDED}{reason}\n"))
         });
         if let Err(error) = saved {
             tracing::error!(%error, "the directory was shut out, but this could not be saved to disk");
@@ -163,7 +163,7 @@ impl DirectoryMembership {
             let old = *lock(&self.membership);
             let new = decide(old)?;
             if new != old {
-                file.replace_sealed(&new.text())?;
+                file.replace_checksummed(&new.text())?;
                 *lock(&self.membership) = new;
             }
             Ok(())
@@ -277,7 +277,7 @@ mod tests {
     fn a_file_that_names_no_members_is_refused_with_what_to_do() {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("admitted"));
-        file.replace_sealed(FOUNDER).unwrap();
+        file.replace_checksummed(FOUNDER).unwrap();
         let refused = DirectoryMembership::open(file).unwrap_err();
         assert_eq!(refused.exit_code(), 78);
         assert!(

@@ -43,7 +43,8 @@ pub(crate) fn open_disk(
 ) -> Result<Disk, StartError> {
     let directory = DataDir::lock(&config.data_dir)?;
     let genesis = b64::encode_hash(&whoami.genesis);
-    let stored_identity = directory.expect(&genesis, whoami.origin.as_str(), whoami.ordinal)?;
+    let stored_identity =
+        directory.check_identity(&genesis, whoami.origin.as_str(), whoami.ordinal)?;
     let rule_level = RuleLevel::new(directory.rule_level()?);
     if rule_level > RuleLevel::NEWEST {
         return Err(StartError::Identity {
@@ -113,7 +114,7 @@ fn open_databases(
 ) -> Result<(RocksState, LogDb), StartError> {
     let open_state = || -> Result<RocksState, StartError> {
         let state = RocksState::open(directory)?;
-        if state.lacks_work().map_err(StartError::Unreadable)? {
+        if state.lacks_headquarters().map_err(StartError::Unreadable)? {
             return Err(StartError::Unreadable(Fault::Corrupt {
                 table: Table::Side,
                 what: "an earlier release ran here and has skipped headquarters' work",
@@ -272,7 +273,7 @@ fn write_identity(
         ordinal: whoami.ordinal,
         incarnation: Incarnation::from_bytes(incarnation),
     };
-    directory.adopt(&identity)?;
+    directory.write_identity(&identity)?;
     tracing::info!(directory = %directory.root().display(), "a new data directory");
     Ok(identity)
 }
@@ -327,12 +328,12 @@ struct LogMonitor {
 }
 
 impl LogObserver for LogMonitor {
-    fn group_written(&self, group: &store::Group) {
+    fn on_group_written(&self, group: &store::GroupCommit) {
         let duration = group.write_duration;
         self.metrics.log_fsync_duration.observe(duration);
     }
 
-    fn stopped(&self, reason: &str) {
+    fn on_stopped(&self, reason: &str) {
         tracing::error!(reason, "the log can no longer be written");
         self.fatal.set(StartError::Disk(reason.to_owned()));
     }

@@ -17,7 +17,7 @@ pub(crate) struct RetirementMark {
 impl RetirementMark {
     /// Reads the mark of this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, store::Error> {
-        let is_retired = AtomicBool::new(file.read_sealed()?.is_some());
+        let is_retired = AtomicBool::new(file.read_checksummed()?.is_some());
         Ok(Self { file, is_retired })
     }
 
@@ -30,7 +30,7 @@ impl RetirementMark {
     /// cannot be saved to disk.
     pub(crate) fn retire(&self, message: &str) -> Result<(), store::Error> {
         self.is_retired.store(true, Ordering::Release);
-        blocking::in_place(|| self.file.replace_sealed(&format!("{message}\n")))
+        blocking::in_place(|| self.file.replace_checksummed(&format!("{message}\n")))
     }
 }
 

@@ -24,7 +24,7 @@ fn encode_row(rules: &Rules, row: &ResultRow) -> GroupResult {
     let is_contest_row = rules.has_contests() && group.is_some_and(|id| rules.group(id).is_none());
     if form.column(ColumnId::ATTENDEES).is_none() {
         let columns = match group {
-            Some(row) if is_contest_row => rules.numbers_in_row(row),
+            Some(row) if is_contest_row => rules.columns_in_row(row),
             Some(_) => form.columns(),
             None => form.room(),
         }
@@ -71,7 +71,7 @@ pub(crate) fn encode_sheet(
             let full_id = has_contests.then(|| contest_rules.whole_group(&group.id));
             rows.push(row(full_id.as_ref().or(Some(&group.id)), form.columns()));
         }
-        let contest_columns = contest_rules.own_numbers();
+        let contest_columns = contest_rules.each_columns();
         let contest_row = contest_rules
             .contest()
             .filter(|_| has_contests && !contest_columns.is_empty());

@@ -250,11 +250,11 @@ impl Core {
                 let Some(note) = note else {
                     return Claim::Nothing;
                 };
-                state.read_at_once(|tables| claim::signer(tables, &note))
+                state.read_snapshot(|tables| claim::signer(tables, &note))
             }
-            Class::Work => state.read_at_once(|tables| claim::claim(tables, headers, body)),
+            Class::Work => state.read_snapshot(|tables| claim::claim(tables, headers, body)),
             Class::Read if headers.contains_key(header::AUTHORIZATION) => {
-                state.read_at_once(|tables| claim::claim(tables, headers, &[]))
+                state.read_snapshot(|tables| claim::claim(tables, headers, &[]))
             }
             Class::Read
             | Class::Page

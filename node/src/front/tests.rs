@@ -24,7 +24,7 @@ const READ: Policy = Policy {
 };
 
 fn admission_with(limits: Limits) -> Admission {
-    let names = telemetry::Names {
+    let names = telemetry::LabelValues {
         refusal_codes: &[],
         peers: &[],
         witnesses: &[],

@@ -189,15 +189,15 @@ async fn set_drained(
 ) -> Result<(), OrderRefusal> {
     check_target(core, ordinal, expected)?;
     if !is_drain {
-        core.replica.stand_for_election(true);
+        core.replica.set_electable(true);
         core.admission.resume();
         return Ok(());
     }
-    core.replica.stand_for_election(false);
+    core.replica.set_electable(false);
     // Leadership is handed over first. Otherwise this node would reject submissions that the next leader would accept.
     let result = core.replica.transfer_leadership().await;
     if let Err(error) = result {
-        core.replica.stand_for_election(true);
+        core.replica.set_electable(true);
         return Err(order_refusal(core, &error));
     }
     core.admission.drain();

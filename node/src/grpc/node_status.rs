@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures::future::OptionFuture;
 use ledger::{RuleLevel, View};
-use proto::health::{Cause, Severity, TEST_AGE};
+use proto::health::{Cause, Severity, TEST_AGE_HEADER};
 use proto::v1::node_status::{Check, Embargo};
 use proto::v1::status_server::Status as StatusService;
 use proto::v1::{GetStatusRequest, NodeStatus};
@@ -29,7 +29,7 @@ impl StatusService for Service {
         request: Request<GetStatusRequest>,
     ) -> Result<Response<NodeStatus>, Status> {
         let core = &self.core;
-        let age = request.metadata().get(TEST_AGE);
+        let age = request.metadata().get(TEST_AGE_HEADER);
         let age = age.and_then(|seconds| seconds.to_str().ok()?.parse().ok());
         let testing =
             age.map(|seconds| self_test::recent_result(core, Duration::from_secs(seconds)));
@@ -109,7 +109,7 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
     });
     NodeStatus {
         checks: faults.collect(),
-        waited_ms: u64::try_from(core.replica.waited().as_millis()).ok(),
+        waited_ms: u64::try_from(core.replica.checkpoint_wait().as_millis()).ok(),
         election: whoami.election.clone(),
         genesis: whoami.genesis.as_bytes().to_vec().into(),
         origin: whoami.origin.to_string(),

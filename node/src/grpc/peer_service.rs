@@ -89,11 +89,11 @@ impl Peer for PeerService {
         let span = trace_span!(target: traces::TARGET, "forwarded", otel.kind = "server");
         let parent = request.metadata().get(traces::HEADER);
         if let Some(parent) = parent.and_then(|parent| parent.to_str().ok()) {
-            traces::follow(&span, parent);
+            traces::set_parent(&span, parent);
         }
         let ForwardRequest { command, authentic } = request.into_inner();
-        let command =
-            replica::codec::read(command).map_err(|error| status::invalid(&error.to_string()))?;
+        let command = replica::codec::decode_entry(command)
+            .map_err(|error| status::invalid(&error.to_string()))?;
         if authentic {
             submission::preverify(core, &self.client_runtime, &command.command);
         }

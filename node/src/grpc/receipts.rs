@@ -81,7 +81,9 @@ impl Receipts for Service {
             result: Some(result),
         });
         if matches!(location, LeafLocation::Absent) {
-            response.metadata_mut().insert(proto::CONFIRMED, 1.into());
+            response
+                .metadata_mut()
+                .insert(proto::ABSENCE_CONFIRMED_HEADER, 1.into());
         }
         Ok(response)
     }

@@ -154,7 +154,7 @@ pub(crate) fn unconfirmed(error: &replica::Error) -> Status {
         replica::Error::Fatal { .. } => Status::data_loss("this node has stopped"),
         replica::Error::NotLeader { .. }
         | replica::Error::Unavailable { .. }
-        | replica::Error::Overtaken { .. }
+        | replica::Error::MembershipChanged { .. }
         | replica::Error::Invalid { .. } => {
             with_pushback(Status::unavailable(error.to_string()), SHORT_RETRY)
         }

@@ -68,7 +68,7 @@ pub(crate) async fn run(core: Arc<Core>) {
 }
 
 async fn erase_if_ordered(core: &Arc<Core>) -> RemainingWork {
-    let Ok(Some(forgotten)) = read(core, |work| work.forgotten()).await else {
+    let Ok(Some(forgotten)) = read(core, |work| work.deletions()).await else {
         return RemainingWork::Done;
     };
     let state = core.replica.state().database();
@@ -92,7 +92,7 @@ pub(crate) fn last_erasure<T: Tables>(
     core: &Core,
     work: &Headquarters<'_, T>,
 ) -> Result<Option<ForgottenHere>, Fault> {
-    let forgotten = work.forgotten()?;
+    let forgotten = work.deletions()?;
     Ok(forgotten.map(|forgotten| ForgottenHere {
         node: core.whoami.id.clone(),
         times: forgotten.times,
@@ -102,7 +102,7 @@ pub(crate) fn last_erasure<T: Tables>(
 }
 
 fn is_erased(state: &StateDb, count: u64) -> bool {
-    let mark = state.erased();
+    let mark = state.erasure_mark();
     mark.is_ok_and(|mark| mark.is_some_and(|mark| mark == count.to_string().as_bytes()))
 }
 
@@ -125,7 +125,7 @@ async fn erase(core: &Arc<Core>, state: &Arc<StateDb>, count: u64) -> Result<(),
         core.disk.directory.delete_states_set_aside()?;
         core.metrics.states_set_aside.set(0);
         core.disk.images.retain(&to_keep)?;
-        state.set_erased(count.to_string().as_bytes())
+        state.set_erasure_mark(count.to_string().as_bytes())
     })
     .await
 }
@@ -138,7 +138,7 @@ async fn truncate_log(core: &Arc<Core>) -> Result<(), EraseError> {
     if !wait_for_status(core, |status| status.snapshot >= Some(last_applied)).await {
         return Err(EraseError::NoSnapshot);
     }
-    core.replica.cut_log(last_applied).await?;
+    core.replica.purge_log(last_applied).await?;
     if !wait_for_status(core, |status| status.purged >= Some(last_applied)).await {
         // A leader keeps entries for a follower that is down. The next leader sends that follower a snapshot instead.
         if core.is_leader() {

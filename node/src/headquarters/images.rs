@@ -13,7 +13,7 @@ use bytes::Bytes;
 use headquarters::{Answer, Command, KnownImage};
 use merkle::Hash;
 use note::b64;
-use store::{ArrivedBytes, HashedFiles};
+use store::{HashedFiles, TransferState};
 use telemetry::ImageRefusal;
 use tokio::task::JoinSet;
 
@@ -79,9 +79,9 @@ pub(crate) async fn append_part(
     let append =
         move |images: &HashedFiles| images.append(hash.as_bytes(), announced.bytes, offset, &part);
     match run_disk_io(core, append).await? {
-        ArrivedBytes::Part(received) => Ok(UploadState::Partial(received)),
-        ArrivedBytes::Wrong => Ok(UploadState::HashMismatch),
-        ArrivedBytes::Whole => {
+        TransferState::Partial(received) => Ok(UploadState::Partial(received)),
+        TransferState::HashMismatch => Ok(UploadState::HashMismatch),
+        TransferState::Complete => {
             replicate(core, hash).await?;
             Ok(UploadState::Stored)
         }
@@ -141,7 +141,7 @@ async fn replicate(core: &Arc<Core>, hash: Hash) -> Result<(), ImageError> {
     // The remaining transfers continue, so that every node soon has the image.
     sending.detach_all();
     let image = b64::encode_hash(&hash);
-    match record(core, &Command::Stored { image }).await? {
+    match record(core, &Command::ImageStored { image }).await? {
         Answer::Done { .. } => Ok(()),
         Answer::Refused(refusal) => Err(unavailable(&refusal.to_string())),
     }

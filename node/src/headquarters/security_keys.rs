@@ -84,13 +84,13 @@ impl Challenges {
 
     /// The key that a signed-in person adds, if its challenge is valid.
     pub(crate) fn accept_key(&self, added: &AddedKey, now: Instant) -> Option<SecurityKey> {
-        let (key, challenge) = SecurityKey::added(added)?;
+        let (key, challenge) = SecurityKey::from_credential(added)?;
         self.redeem(&challenge, now).then_some(key)
     }
 
     /// Whether a key has answered a challenge of this node.
     pub(crate) fn is_answered(&self, touch: &Touch, key: &SecurityKey, now: Instant) -> bool {
-        let challenge = key.signed(touch);
+        let challenge = key.verified_challenge(touch);
         challenge.is_some_and(|challenge| self.redeem(&challenge, now))
     }
 }

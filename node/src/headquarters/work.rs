@@ -16,8 +16,8 @@ use futures::future::BoxFuture;
 use headquarters::{Answer, Command, Headquarters, Queue, QueueView, Refusal};
 use ledger::{Fault, Tables, View};
 use merkle::TreeSize;
-use replica::Progress;
-use replica::rocks::FrozenTables;
+use replica::AppliedPosition;
+use replica::rocks::TablesSnapshot;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
@@ -48,7 +48,7 @@ async fn find_refusal(core: &Arc<Core>, command: &Command) -> Result<Option<Refu
     let command = serde_json::to_vec(command).unwrap_or_default();
     let now = core.now().get();
     let check = core.read_tables(ReadFor::Chair, move |_, tables| {
-        headquarters::refusal(tables, now, &command)
+        headquarters::find_refusal(tables, now, &command)
     });
     check.await.map_err(RecordError::stopped)
 }
@@ -72,7 +72,7 @@ pub(crate) async fn propose(core: &Arc<Core>, command: Bytes) -> Result<Answer, 
     let support = check_support(core).await;
     support.map_err(|what| replica::Error::Invalid { what })?;
     core.replica
-        .propose_work(core.command_time(), command)
+        .propose_headquarters(core.command_time(), command)
         .await
 }
 
@@ -89,7 +89,7 @@ async fn check_support(core: &Arc<Core>) -> Result<(), String> {
     if unsupported.is_empty() {
         return Ok(());
     }
-    match read(core, |work| work.is_open()).await {
+    match read(core, |work| work.was_used()).await {
         Ok(true) => Ok(()),
         Ok(false) => Err(format!(
             "headquarters can start only when every node runs a release that supports it: start or upgrade {}",
@@ -108,7 +108,7 @@ pub(super) enum RemainingWork {
 
 /// Waits until the next check is due: after a pause, and if nothing is left to do, also until new entries were applied.
 pub(super) async fn wait_for_check(
-    applied: &mut watch::Receiver<Progress>,
+    applied: &mut watch::Receiver<AppliedPosition>,
     pause: Duration,
     remaining: RemainingWork,
 ) {
@@ -132,7 +132,7 @@ pub(crate) fn waiting_work<T: Tables>(core: &Core, tables: &T) -> Result<Waiting
     let work = Headquarters::new(tables, core.now().get());
     let mut queues = work.queues()?;
     let review = queues.iter_mut().find(|queue| queue.queue == Queue::Review);
-    if let Some(review) = review.filter(|_| work.is_open().unwrap_or(false)) {
+    if let Some(review) = review.filter(|_| work.was_used().unwrap_or(false)) {
         let held_units = View::new(tables).counts()?.held;
         review.waiting = review.waiting.max(held_units.saturating_sub(review.held));
         let unattended = held_units > 0 && review.held == 0;
@@ -144,7 +144,7 @@ pub(crate) fn waiting_work<T: Tables>(core: &Core, tables: &T) -> Result<Waiting
     }
     Ok(WaitingWork {
         queues,
-        mailbox_idle_seconds: match work.mailbox_silent()? {
+        mailbox_idle_seconds: match work.mailbox_silent_seconds()? {
             None => mailbox_idle_since_recovery(core, tables, &work)?,
             silent => silent,
         },
@@ -175,7 +175,7 @@ fn mailbox_idle_since_recovery<T: Tables>(
 /// Reads headquarters' work as this node has applied it.
 pub(crate) fn read<T: Send + 'static>(
     core: &Arc<Core>,
-    work: impl FnOnce(&Headquarters<'_, FrozenTables<'_>>) -> Result<T, Fault> + Send + 'static,
+    work: impl FnOnce(&Headquarters<'_, TablesSnapshot<'_>>) -> Result<T, Fault> + Send + 'static,
 ) -> BoxFuture<'static, Result<T, ReadError>> {
     core.read_tables(ReadFor::Chair, move |core, tables| {
         work(&Headquarters::new(tables, core.now().get()))

@@ -8,7 +8,7 @@ use axum::response::Response;
 use bytes::Bytes;
 use caucus::ContestId;
 use ledger::{Fault, View};
-use replica::rocks::FrozenTables;
+use replica::rocks::TablesSnapshot;
 use serde::Serialize;
 
 use crate::Core;
@@ -29,7 +29,7 @@ impl CompressedJson {
     pub(super) async fn read<V: Serialize>(
         core: &Arc<Core>,
         contest: Option<ContestId>,
-        read: impl FnOnce(&Core, &View<'_, FrozenTables<'_>>) -> Result<V, Fault> + Send + 'static,
+        read: impl FnOnce(&Core, &View<'_, TablesSnapshot<'_>>) -> Result<V, Fault> + Send + 'static,
     ) -> Result<(u64, Self), Problem> {
         let reading = core.read_public(move |core, view| {
             let view = &view.of_contest(contest);

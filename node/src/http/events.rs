@@ -15,7 +15,7 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use caucus::ContestId;
 use export::Shown;
-use replica::Progress;
+use replica::AppliedPosition;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 
@@ -108,7 +108,7 @@ fn stream(core: Arc<Core>, cache: Arc<EventCache>, topic: Topic, headers: &Heade
 struct Subscriber {
     core: Arc<Core>,
     cache: Arc<EventCache>,
-    applied: watch::Receiver<Progress>,
+    applied: watch::Receiver<AppliedPosition>,
     topic: Topic,
     /// The number of leaves of the last event.
     last_sent: Option<u64>,

@@ -46,7 +46,7 @@ pub(super) async fn receipt(
             LeafLocation::NotHere => return Err(Problem::not_found(NOT_HERE)),
             LeafLocation::Absent => {
                 let problem = Problem::not_found("the log has no such leaf");
-                return Ok(([(proto::CONFIRMED, "1")], problem).into_response());
+                return Ok(([(proto::ABSENCE_CONFIRMED_HEADER, "1")], problem).into_response());
             }
         },
     };

@@ -95,7 +95,7 @@ fn key_error(file: &Path, reason: &(impl ToString + ?Sized)) -> StartError {
 
 #[cfg(test)]
 mod tests {
-    use keyfile::{Salting, SecretKey};
+    use keyfile::{SaltAndIv, SecretKey};
     use note::KeyName;
 
     use super::*;
@@ -110,12 +110,12 @@ mod tests {
         let own = format!("{ORIGIN}/n1");
         let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name(&own), [2; 32]));
         let passphrase = Passphrase::parse("correct horse").unwrap();
-        let salting = Salting {
+        let salt_and_iv = SaltAndIv {
             salt: [3; 16],
             iv: [4; 16],
         };
         for (file, key) in [("log.key", &log), ("cosigner.key", &cosigner)] {
-            let text = key.to_sealed(&passphrase, &salting).unwrap();
+            let text = key.to_sealed(&passphrase, &salt_and_iv).unwrap();
             keyfile::write_new(&folder.path().join(file), &text).unwrap();
         }
         for (file, line) in [("right", "correct horse\n"), ("wrong", "battery staple\n")] {

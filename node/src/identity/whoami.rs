@@ -139,7 +139,7 @@ mod tests {
             ..whoami.clone()
         };
         assert!(refused(&renamed, &keys).contains("the configuration `n9`"));
-        let admin = fixture.key(&Person::Of(Role::Admin, 1));
+        let admin = fixture.key(&Person::Staff(Role::Admin, 1));
         let swapped = PublicKeys {
             log: admin.verifier().clone(),
             ..keys.clone()

@@ -182,7 +182,7 @@ fn measure_consensus(core: &Core, status: &ReplicaStatus) {
     let ack = status.quorum_ack_ms_ago.filter(|_| leads).unwrap_or(0);
     metrics.raft_quorum_ack_age.set(Duration::from_millis(ack));
     let links = core.replica.links();
-    let is_reached = |voter| !links.fails(status.ordinal, voter);
+    let is_reached = |voter| !links.probes_fail(status.ordinal, voter);
     let margin = quorum_margin(status, present_voters(core, status), is_reached);
     metrics.quorum_margin.set_signed(margin);
     for (peer, node) in core.other_members() {

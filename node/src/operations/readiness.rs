@@ -209,7 +209,7 @@ fn check_store(core: &Core) -> Verdict {
     if core.observations().has_deleted_files {
         let why = "files were deleted, so the node cannot start again; do not restart it, but save a backup and replace it";
         Verdict::Failed(Cause::FilesDeleted, why.to_owned())
-    } else if core.disk.log.stopped().is_some() {
+    } else if core.disk.log.stop_reason().is_some() {
         Verdict::Failed(Cause::DiskFailed, "the disk failed".to_owned())
     } else if core.admission.is_disk_full() {
         let why = "the disk is nearly full; reports are refused";

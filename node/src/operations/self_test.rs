@@ -99,12 +99,12 @@ async fn run(core: &Arc<Core>) -> SelfTestResult {
 }
 
 async fn run_steps(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'static str)> {
-    core.disk.log.test_mark();
+    core.disk.log.request_mark_write();
     let recording = retry_until(deadline, || async {
         submission::record_test_entry(core).await.is_ok()
     });
     if !recording.await {
-        core.replica.note_unanswered_report();
+        core.replica.record_unanswered_report();
         return Err((Cause::TestUnrecorded, "no leader records a test entry"));
     }
     if !retry_until(deadline, || async { barrier::wait(core).await.is_ok() }).await {

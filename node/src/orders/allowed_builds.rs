@@ -46,7 +46,7 @@ impl SignedBuildFreeze {
 impl AllowedBuilds {
     /// Reads the freeze from this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, StartError> {
-        let text = file.read_sealed()?;
+        let text = file.read_checksummed()?;
         let stored = text.map(|text| SignedBuildFreeze::parse(text.as_bytes()));
         let stored = stored.transpose().map_err(|why| StartError::Identity {
             what: format!("`{}` is not a valid freeze: {why}", file.path().display()),
@@ -119,7 +119,7 @@ impl AllowedBuilds {
         blocking::in_place(|| {
             let file = lock(&self.file);
             if self.is_new(&signed.freeze) {
-                file.replace_sealed(&String::from_utf8_lossy(signed.note.bytes()))?;
+                file.replace_checksummed(&String::from_utf8_lossy(signed.note.bytes()))?;
                 *lock(&self.newest) = Some(signed);
             }
             Ok(())

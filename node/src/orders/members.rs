@@ -38,7 +38,7 @@ pub(crate) async fn change(
             manifest.check_voters(voters, &status)?;
             let voters = voters.clone();
             replica
-                .change_voters(expected, voters, FormerVoter::Leaves)
+                .change_voters(expected, voters, FormerVoter::Remove)
                 .await
         }
         OrderVerb::Leave(ordinal) => {
@@ -57,7 +57,7 @@ pub(crate) async fn change(
 /// Converts an error of consensus into the answer to an order.
 pub(crate) fn order_refusal(core: &Core, error: &replica::Error) -> OrderRefusal {
     let (code, advice) = match error {
-        replica::Error::Overtaken { .. } => (
+        replica::Error::MembershipChanged { .. } => (
             "overtaken",
             "check the cluster's status, decide again, and give a new order",
         ),
@@ -131,7 +131,7 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
         answered_ms_ago: status.answered_ms_ago.get(ordinal).copied().flatten(),
         line: manifest.map_or("", |it| it.line_kind(*ordinal)).to_owned(),
         excluded: observed.is_excluded(*ordinal),
-        unreached: links.fails(status.ordinal, *ordinal),
+        unreached: links.probes_fail(status.ordinal, *ordinal),
         cut_off: links.is_cut_off(*ordinal)
             && links.is_ignored(*ordinal)
             && links.has_report(*ordinal),

@@ -61,7 +61,7 @@ pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
         return Ok(());
     }
     let empty_note = Command::note(core.command_time(), Vec::new());
-    match core.replica.propose_raising(empty_note, level).await {
+    match core.replica.propose_with_level(empty_note, level).await {
         // The ledger refuses the empty note, but the entry still raises the level.
         Ok(_refused) => tracing::info!(%level, "the rule level was raised"),
         Err(error) => tracing::debug!(%error, "the rule level was not raised"),

@@ -82,7 +82,7 @@ pub(crate) struct TracingObserver {
 }
 
 impl replica::Observer for TracingObserver {
-    fn applied(&self, _entries: usize, duration: Duration) {
+    fn on_applied(&self, _entries: usize, duration: Duration) {
         self.metrics.apply_duration.observe(duration);
     }
 

@@ -14,10 +14,10 @@ use axum::Router;
 use axum_server::Handle;
 use futures::future::BoxFuture;
 use replica::ReplicaConfig;
-use replica::grpc::{GrpcTransport, Incarnations, PeerGuard, TransportConfig, certificate_names};
+use replica::grpc::{GrpcTransport, Incarnations, PeerGuard, TransportConfig, certificate_check};
+use replica::interfaces::State as _;
 use replica::rocks::RocksLog;
-use replica::seams::State as _;
-use telemetry::{Metrics, Names};
+use telemetry::{LabelValues, Metrics};
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
@@ -275,7 +275,7 @@ impl RunningNode {
     pub fn failed(&self) -> BoxFuture<'_, StartError> {
         Box::pin(async {
             tokio::select! {
-                error = self.core.replica.fatal() => self.core.stop_reason(&error),
+                error = self.core.replica.wait_for_failure() => self.core.stop_reason(&error),
                 () = self.core.fatal.wait() => {
                     self.core.fatal.take().unwrap_or(StartError::Panicked)
                 }
@@ -315,7 +315,7 @@ impl RunningNode {
         core.admission.drain();
         core.shutdown.cancel();
         grpc::report_health(&self.health, false).await;
-        core.replica.stand_for_election(false);
+        core.replica.set_electable(false);
         if let Err(error) = core.replica.transfer_leadership().await {
             tracing::info!(%error, "leadership was not handed over");
         }
@@ -417,7 +417,7 @@ async fn flush(core: &Arc<Core>) {
 
 fn new_metrics() -> Result<Metrics, StartError> {
     let codes = caucus::Refusal::ALL_CODES;
-    let names = Names {
+    let names = LabelValues {
         refusal_codes: &codes,
         peers: &[],
         witnesses: &[],
@@ -524,7 +524,7 @@ fn open_trace(
 
 fn peer_guard(core: &Core) -> PeerGuard {
     let whoami = &core.whoami;
-    let check_name = certificate_names(&whoami.election);
+    let check_name = certificate_check(&whoami.election);
     let lookup = incarnations::member_lookup(core.replica.watch());
     PeerGuard::new(
         note::b64::encode_hash(&whoami.genesis),

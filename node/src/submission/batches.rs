@@ -49,7 +49,7 @@ pub(super) async fn propose(
     if pending_entries(core) < BUSY_ENTRIES.saturating_mul(core.latency_factor)
         && core.next_batch.proposals().is_empty()
     {
-        return core.replica.propose_raising(command, level).await;
+        return core.replica.propose_with_level(command, level).await;
     }
     let (outcome, received) = oneshot::channel();
     let is_first = {
@@ -93,7 +93,7 @@ async fn propose_batch(core: Arc<Core>) {
     let batch = std::mem::take(&mut *core.next_batch.proposals());
     let replica = &core.replica;
     let proposing = batch.into_iter().map(|proposal| async move {
-        let outcome = replica.propose_raising(proposal.command, proposal.level);
+        let outcome = replica.propose_with_level(proposal.command, proposal.level);
         // This fails if the caller has given up.
         let _ = proposal.outcome.send(outcome.await);
     });

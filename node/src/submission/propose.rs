@@ -95,7 +95,7 @@ pub(super) async fn screen_and_record(
         forwarded
     };
     let outcome = run_on_leader(core, local, remote).await;
-    outcome.inspect_err(|_| core.replica.note_unanswered_report())
+    outcome.inspect_err(|_| core.replica.record_unanswered_report())
 }
 
 /// Brings the test entry into the log, in the same way as an authentic note.
@@ -185,7 +185,7 @@ async fn screen_blocking(
     let task_core = Arc::clone(core);
     let screening = crate::process::blocking::run(move || {
         let state = task_core.replica.state();
-        let verdict = state.read_at_once(|tables| ledger::screen(tables, &command));
+        let verdict = state.read_snapshot(|tables| ledger::screen(tables, &command));
         verdict.map(|verdict| (command, verdict))
     });
     let span = trace_span!(target: TARGET, "examine");
@@ -204,7 +204,7 @@ async fn recheck_and_propose(
     core.replica.read_barrier().await?;
     match screen_blocking(core, command).await.map_err(to_fatal)? {
         (_, Some(outcome)) => Ok(outcome),
-        (command, None) => core.replica.propose_raising(command, level).await,
+        (command, None) => core.replica.propose_with_level(command, level).await,
     }
 }
 

@@ -23,7 +23,7 @@ const PATIENCE: Duration = Duration::from_mins(1);
 
 /// The last state of each table, and a canary.
 fn potosi() -> Night {
-    let mut night = Night::counted(
+    let mut night = Night::from_vote_files(
         &testkit::shared_data("nights")
             .unwrap()
             .join("bo-2019-potosi"),

@@ -141,7 +141,7 @@ impl<'a> Volunteers<'a> {
         )
         .unwrap();
         assert_eq!(operator.image(&picture).await.unwrap(), picture);
-        if part.blot().is_some() {
+        if part.blotted_cell().is_some() {
             return;
         }
         let media_type = MediaType::parse("image/jpeg").unwrap();

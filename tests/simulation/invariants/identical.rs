@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use ledger::View;
 use replica::applied_index;
-use replica::seams::State as _;
+use replica::interfaces::State as _;
 
 use super::{Invariant, Rest};
 use crate::cluster::Cluster;

@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, anyhow};
 use proto::v1::results_client::ResultsClient;
+use replica::interfaces::{Image, State};
 use replica::rocks::RocksState;
-use replica::seams::{Image, State};
 use store::DataDir;
 
 use super::generator::{LoadSettings, Pace};
@@ -149,7 +149,7 @@ pub(super) async fn median(
 fn freeze(data: &Path) -> anyhow::Result<(Duration, u64)> {
     let state = RocksState::open(&DataDir::lock(data)?)?;
     let began = Instant::now();
-    let image = state.freeze()?;
+    let image = state.make_image()?;
     let took = began.elapsed();
     let bytes = image.files()?.iter().map(|file| file.bytes).sum();
     Ok((took, bytes))

@@ -18,7 +18,7 @@ pub(super) fn three_checks() -> anyhow::Result<Duration> {
     let report = fixture.night.reports.first().context("make a report")?;
     let note = fixture.submission(report);
     let line = note.signatures().first().context("sign a report")?;
-    let key = fixture.key(&Person::For(report.unit.clone(), Slot::A));
+    let key = fixture.key(&Person::Unit(report.unit.clone(), Slot::A));
     let mut times = Vec::new();
     for _ in 0..REPORTS {
         let began = Instant::now();

@@ -166,7 +166,7 @@ fn verify_unpacked(
     folder: &Path,
     trust: &Trust,
 ) -> Outcome<VerifiedLog> {
-    if let Some(fingerprint) = trust::pin(trust)?
+    if let Some(fingerprint) = trust::expected_fingerprint(trust)?
         && !fingerprint.matches(&inventory.genesis)
     {
         return Err(Failure::invalid(format!("`{}` belongs to another election", file.display()),

@@ -26,7 +26,7 @@ use super::script_check;
 use super::watch_flags::WatchFlags;
 use crate::cli::chair::report;
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, Passphrases, Patience, Remote, args, current_report,
+    Exit, Failure, OrFail, Outcome, Output, Passphrases, Remote, RetryFlag, args, current_report,
     files, listener, trust,
 };
 
@@ -64,7 +64,7 @@ pub(crate) struct Canary {
     #[arg(long, env = "TALLY_STATE", value_name = "DIR", hide_env_values = true)]
     state: Option<PathBuf>,
     #[command(flatten)]
-    patience: Patience,
+    retry: RetryFlag,
     #[command(flatten)]
     watch_flags: WatchFlags,
     #[command(flatten)]
@@ -169,19 +169,19 @@ impl Canary {
     async fn connect<'k>(&self, key: &'k SignerKey) -> Outcome<Reporter<'k>> {
         let connections = self.remote.network.connect()?.reading_with(key);
         let election = self.election(&connections).await?;
-        let unit = report::unit_of(key, &election)?;
+        let unit = report::unit_of_key(key, &election)?;
         check_test_unit(&unit, election.latest().roster())?;
         let client = Client::new(connections, Arc::new(election));
         Ok(Reporter {
             key,
             unit,
-            client: client.with_schedule(self.patience.schedule()),
+            client: client.with_schedule(self.retry.schedule()),
             clock: SystemClock::start(),
         })
     }
 
     fn fingerprint(&self) -> Outcome<Fingerprint> {
-        trust::pin(&self.remote.trust)?.ok_or_else(|| {
+        trust::expected_fingerprint(&self.remote.trust)?.ok_or_else(|| {
             Failure::usage("no election to report to")
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR")
         })

@@ -59,7 +59,7 @@ pub(crate) struct DebugBundle {
 impl DebugBundle {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let view = View::tested(&connections).await;
+        let view = View::fetch_tested(&connections).await;
         let checkup = Checkup::run(&connections, &view, &[]).await;
         // If no node answers, there may be an embargo.
         let is_embargoed = view

@@ -29,7 +29,7 @@ use super::script_check;
 use super::status::{health_exit, not_checked_line, restartable_line};
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{
-    Outcome, Output, Wording, effect, files, installed, warnings, without_nulls,
+    Outcome, Output, Wording, effect, files, installed_docs, warnings, without_nulls,
 };
 
 /// Check the cluster, explain how to fix problems, and say which node may be restarted now.
@@ -103,7 +103,7 @@ impl Doctor {
 
     async fn run_checks(&self, output: Output) -> Outcome<(View, Checkup)> {
         let connections = self.network.connect()?;
-        let view = View::tested(&connections).await;
+        let view = View::fetch_tested(&connections).await;
         let mut checkup = Checkup::run(&connections, &view, &self.pages).await;
         let ca_pem = files::read(self.network.ca_file()?)?;
         let scripts = script_check::check(&self.pages, &ca_pem, &view).await;
@@ -220,7 +220,7 @@ fn check_early(early: &[EarlyReport], wording: &Wording) -> Option<Check> {
     const MAX_NAMED: usize = 10;
     let named = early.iter().take(MAX_NAMED).map(|report| {
         let time = wording.time(UnixSeconds::new(report.time));
-        let preposition = wording.pick("on", "at");
+        let preposition = wording.screen_or_json("on", "at");
         format!("{} ({}) {preposition} {time}", report.name, report.unit)
     });
     let more = early.len().saturating_sub(MAX_NAMED);
@@ -232,7 +232,7 @@ fn check_early(early: &[EarlyReport], wording: &Wording) -> Option<Check> {
         verdict: Verdict::Warning,
         says: format!(
             "these reports came before the election opened, and they count: {}",
-            names.join(wording.pick("; ", ", "))
+            names.join(wording.screen_or_json("; ", ", "))
         ),
         mend: Some(warnings::EARLY_REMEDY),
     })
@@ -246,7 +246,7 @@ fn remedy(check: &Check) -> Option<String> {
 
 /// Replaces the paths of documents by those where the package has installed them, if this program is from the package.
 pub(crate) fn with_doc_paths(text: &str, program: &Path) -> String {
-    let Some(share) = installed::share(program) else {
+    let Some(share) = installed_docs::share_folder(program) else {
         return text.to_owned();
     };
     let share = share.display();

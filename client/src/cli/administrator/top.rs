@@ -61,7 +61,7 @@ impl Top {
             let health = monitor.poll(None).await;
             let mut status = Value::Null;
             if output.json {
-                status = StatusReport::new(View::tested(&connections).await).json();
+                status = StatusReport::new(View::fetch_tested(&connections).await).json();
             } else if std::io::stdout().is_terminal() {
                 anstream::print!("{CLEAR_SCREEN}");
             }

@@ -8,7 +8,7 @@ use caucus::{AwardRules, FindingCode, ResultRow, Rules, Sde, Severity, Sum};
 use clap::Args;
 use client_core::disk::folder_of;
 use release::{
-    Audit as AuditResult, Equivalents, Fraction, PlacedFinding, Places, ReleaseError, Series,
+    Audit as AuditResult, Equivalents, Fraction, LocatedFinding, Places, ReleaseError, Series,
     Snapshot, Subject, snapshot_files,
 };
 use serde_json::{Value, json};
@@ -118,7 +118,7 @@ impl Audit {
         let satellites = satellites.filter(|(_, count)| *count > 0);
         let unanswerable = audit.unanswerable.iter();
         let unanswerable = unanswerable.map(|(code, why)| (code.as_str(), *why));
-        let names = |(code, placed): (&FindingCode, &Vec<PlacedFinding>)| {
+        let names = |(code, placed): (&FindingCode, &Vec<LocatedFinding>)| {
             let names = placed.iter().map(|it| it.subject.as_str());
             (code.as_str(), names.collect::<Value>())
         };
@@ -278,8 +278,8 @@ fn totals_table(audit: &AuditResult, rules: &Rules) -> String {
 }
 
 /// The codes with findings, the most serious first, then the most frequent.
-fn by_severity(audit: &AuditResult) -> Vec<(FindingCode, &[PlacedFinding])> {
-    let mut codes: Vec<(FindingCode, &[PlacedFinding])> = audit
+fn by_severity(audit: &AuditResult) -> Vec<(FindingCode, &[LocatedFinding])> {
+    let mut codes: Vec<(FindingCode, &[LocatedFinding])> = audit
         .findings
         .iter()
         .filter(|(_, findings)| !findings.is_empty())
@@ -290,7 +290,7 @@ fn by_severity(audit: &AuditResult) -> Vec<(FindingCode, &[PlacedFinding])> {
 }
 
 fn findings_table(audit: &AuditResult) -> String {
-    let row = |(code, findings): (FindingCode, &[PlacedFinding])| {
+    let row = |(code, findings): (FindingCode, &[LocatedFinding])| {
         let count = |has_kind: fn(&Subject) -> bool| {
             let subjects = findings.iter().filter(|finding| has_kind(&finding.subject));
             subjects.count().to_string()
@@ -316,7 +316,7 @@ fn sentences(audit: &AuditResult, show_all: bool) -> Option<String> {
     let findings = codes
         .filter(|(code, _)| is_shown(*code))
         .flat_map(|(_, findings)| findings);
-    let row = |placed: &PlacedFinding| {
+    let row = |placed: &LocatedFinding| {
         let subject = placed.subject.as_str().to_owned();
         [subject, placed.finding.for_headquarters()]
     };

@@ -131,7 +131,7 @@ impl ExportResults {
         for file in &downloads {
             self.check(file)?;
         }
-        if self.reader.reads_secrets(&self.network).await {
+        if self.reader.reads_embargoed(&self.network).await {
             warn(
                 "exports have no figures until the embargo ends; `tally results --unreleased` shows them",
             );

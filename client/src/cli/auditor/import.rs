@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use super::results::{contest_totals, row_json};
 use crate::cli::on_network;
-use crate::cli::shared::args::{Network, OutboxFolder, Patience};
+use crate::cli::shared::args::{Network, OutboxFolder, RetryFlag};
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, send, table, trust, warn, without_nulls,
 };
@@ -54,7 +54,7 @@ pub(crate) struct ImportReleases {
     #[arg(long, value_name = "NUMBER", default_value_t = 2020)]
     seed: u64,
     #[command(flatten)]
-    patience: Patience,
+    retry: RetryFlag,
     #[command(flatten)]
     network: Network,
     #[command(flatten)]
@@ -184,10 +184,10 @@ impl ImportReleases {
         let send_one = |record: &Noted| {
             let (outbox, client, note) = (&outbox, &client, record.note.clone());
             let what = record.what;
-            let patience = self.patience;
+            let retry = self.retry;
             async move {
                 let name = send::save(outbox, &note)?;
-                let result = send::deliver(outbox, client, &name, &note, patience).await?;
+                let result = send::deliver(outbox, client, &name, &note, retry).await?;
                 if result.state == "receipted" {
                     Ok(())
                 } else {

@@ -95,7 +95,7 @@ impl Trace {
         };
         let receipt_state = check_receipt(&lookup, election, wire.head.as_ref());
         if let Some(folder) = &self.save {
-            if self.reader.reads_secrets(&self.remote.network).await {
+            if self.reader.reads_embargoed(&self.remote.network).await {
                 files::make_private_folder(folder)?;
             }
             save(folder, &wire, &lookup)?;

@@ -186,10 +186,10 @@ fn without_contest<'n>(rules: &Rules, id: &GroupId, name: &'n str) -> &'n str {
 
 /// An edit with a name as a person has typed it.
 fn new_edit(subject: EditSubject, input: &str) -> Outcome<Edit> {
-    let name = text::name(input);
+    let name = text::normalize_name(input);
     let failure = Failure::usage(format!("{subject} cannot be `{name}`"));
     let fault = if matches!(subject, EditSubject::Unit(_) | EditSubject::Title) {
-        names::print_fault(&name)
+        names::card_name_fault(&name)
     } else {
         names::fault(&name)
     };

@@ -17,7 +17,8 @@ use super::immutable_files;
 use super::manifest::read_version;
 use super::plan;
 use crate::cli::shared::{
-    Advise, Exit, Facts, Failure, Outcome, Output, Progress, Trust, files, names, trust, wrong_file,
+    Advise, Exit, Facts, Failure, Outcome, Output, Progress, Trust, files, input_files, names,
+    trust,
 };
 
 /// Write the next version's unsigned text from an edited plan.
@@ -121,7 +122,7 @@ impl NextVersion {
 
 impl MakeChairKeys {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let roster = wrong_file::roster(&self.roster)?;
+        let roster = input_files::read_roster(&self.roster)?;
         let (chairs, roll_file) = (self.out.join("chairs"), self.out.join("roll.txt"));
         if chairs.exists() || roll_file.exists() {
             let what = format!("`{}` already contains chairs' keys", self.out.display());
@@ -196,10 +197,10 @@ fn write(output: Output, draft: &Draft, folder: &Path, differences: Vec<String>)
         .with("kind", content.kind.to_string())
         .with("version", content.version)
         .with("text_hash", b64::encode_hash(&hash))
-        .with_any("fingerprint", fingerprint)
+        .with_nonempty("fingerprint", fingerprint)
         .with("authority", ceremony::authority_words(content))
         .with("folder", folder)
-        .with_any("differences", differences);
+        .with_nonempty("differences", differences);
     output.facts("tally.drafted/v1", "", &facts)?;
     output.say(&format!(
         "not signed yet\nnext, on the machine of each person who signs for the authority:\n  \

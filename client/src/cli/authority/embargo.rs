@@ -135,7 +135,7 @@ impl OpeningTime {
             .with_prompt("When do you plan to release the figures (such as 2028-01-31 9:00 PM)")
             .validate_with(|input: &String| self.parse_time(input).map(drop))
             .interact_text()?;
-        self.parse_time(&input).map_err(|why| Failure::usage(why))
+        self.parse_time(&input).map_err(Failure::usage)
     }
 
     /// Prints the embargo of these rules with its time in this zone, if they have one.
@@ -172,7 +172,7 @@ impl OpeningTime {
         };
         let zone = parsed.zone_or(&self.zone);
         let moment = parsed.resolve(&zone).map_err(|failure| failure.what)?;
-        time::local(moment, &zone).ok_or_else(|| "this time cannot be used".to_owned())
+        time::to_local_time(moment, &zone).ok_or_else(|| "this time cannot be used".to_owned())
     }
 }
 

@@ -102,7 +102,7 @@ impl PrintGuide {
         files::write_new(&self.out, &pdf)?;
         let facts = Facts::default()
             .with("election", election.id().as_str())
-            .with_any("telephone", rules.telephone().map(ToString::to_string))
+            .with_nonempty("telephone", rules.telephone().map(ToString::to_string))
             .with("sheets", pages.len())
             .with("file", &self.out);
         output.facts("tally.guide/v1", "", &facts)
@@ -127,9 +127,9 @@ fn with_second_url(
         "Si no se abre en 10 segundos",
     ];
     for (page, name) in pages.iter_mut().zip(names) {
-        let url_index = page.facts.iter().position(|(_, it)| it.contains("://"));
+        let url_index = page.details.iter().position(|(_, it)| it.contains("://"));
         let index = url_index.map_or(0, |url_index| url_index + 1);
-        page.facts.insert(index, (name.to_owned(), url.clone()));
+        page.details.insert(index, (name.to_owned(), url.clone()));
     }
     pages
 }
@@ -143,7 +143,7 @@ fn with_embargo(mut pages: [Sheet; 2], guide: &GuideFacts, advice: [&str; 2]) ->
     if let Some(time) = &guide.embargo {
         for ((page, advice), (name, format)) in pages.iter_mut().zip(advice).zip(RELEASE_LABELS) {
             let time_text = time.strftime(format).to_string();
-            page.facts
+            page.details
                 .extend(facts([("Embargo", advice), (name, &time_text)]));
         }
     }
@@ -155,7 +155,7 @@ fn with_contests(mut pages: [Sheet; 2], guide: &GuideFacts, advice: [&str; 2]) -
     if guide.has_contests {
         let translations = ["Contests", "Contiendas"].into_iter().zip(advice);
         for (page, fact) in pages.iter_mut().zip(translations) {
-            page.facts.extend(facts([fact]));
+            page.details.extend(facts([fact]));
         }
     }
     pages

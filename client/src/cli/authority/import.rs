@@ -200,7 +200,7 @@ impl ImportOptions {
             !has_one_contest && self.contests.as_deref().is_none_or(|it| it == file);
         let mut contest_tab = None;
         if let Some([precincts, contests]) = may_have_contests
-            .then(|| contest_file::both_sheets(file))
+            .then(|| contest_file::find_list_sheets(file))
             .flatten()
             && (self.contests.is_some()
                 || questions::offer_sheet(output, file, &contests, self.yes)?)
@@ -240,7 +240,7 @@ impl ImportOptions {
             .or_fail(Exit::Usage, "the list is too long for one election")?;
         let (rules, mut settings) = match contests {
             Some(_) => {
-                contest_file::warn_of_unassigned(&contest_list, &sheets, warn);
+                contest_file::warn_of_unassigned_districts(&contest_list, &sheets, warn);
                 self.ask_thresholds(&mut contest_list, output)?;
                 let ballot = self.ballot.ballot(night, &[], defaults, dialogue)?;
                 let rules =
@@ -323,7 +323,7 @@ impl ImportOptions {
                 "give --needs majority or --needs 2/3, or --needs none if it is only a poll";
             winning_rule::ask_threshold(&mut winning, name, dialogue, remedy)?;
         }
-        let rules = candidates::rules_of_count(night, &names, &ballot, winning, warn)?;
+        let rules = candidates::rules_of_one_contest(night, &names, &ballot, winning, warn)?;
         Ok((rules, vec![delegates]))
     }
 

@@ -32,10 +32,10 @@ use release::Places;
 
 use super::on_network;
 use super::shared::args::{self, warn_if_short};
-use super::shared::wrong_file;
-use super::shared::{amended, files, names, trust};
-use crate::cli::shared::calendar::Calendar;
+use super::shared::input_files;
+use super::shared::{amendments, files, names, trust};
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
+use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
     Advise, Exit, Facts, Failure, Network, OrFail, Outcome, Output, Progress, Remote, SignedAct,
     Trust, contests,
@@ -147,7 +147,7 @@ pub(crate) struct NewElection {
     #[arg(long, value_name = "TIME")]
     closes: Option<WrittenTime>,
     #[command(flatten)]
-    calendar: Calendar,
+    zone_flag: ZoneFlag,
     /// Derive all keys from this number and --opens, the same each time. Anyone who knows both has every key.
     #[arg(long, value_name = "NUMBER", requires = "opens")]
     seed: Option<u64>,
@@ -224,7 +224,7 @@ impl NewElection {
             }
         };
         let now = SystemClock::start().unix();
-        let zone = self.calendar.local_zone();
+        let zone = self.zone_flag.local_zone();
         let opens = self.opens.as_ref();
         let opens = opens.map_or(Ok(now), |time| time.resolve(&zone))?;
         let plan = self.development_plan(opens)?;
@@ -249,7 +249,8 @@ impl NewElection {
             .or_fail(Exit::Failed, "the election was not written")
             .advise("give a folder that is empty or does not exist yet")?;
         drop(progress);
-        self.calendar.write(&written, election.plan.opens)?;
+        self.zone_flag
+            .write_to_configs(&written, election.plan.opens)?;
         print_result(output, &election, &written)
     }
 
@@ -257,7 +258,7 @@ impl NewElection {
         const SIX_HOURS: u64 = 6 * 60 * 60;
         let usage_error = |what: &str, why: String| Failure::usage(what).why(why);
         let rules = match &self.rules {
-            Some(file) => wrong_file::rules(file)?,
+            Some(file) => input_files::read_rules(file)?,
             None if self.releases.is_some() => Rules::iowa_2020_published(),
             None => Rules::iowa_2020(),
         };
@@ -265,19 +266,19 @@ impl NewElection {
             Some(telephone) => rules.with_telephone(telephone.clone()),
             None => rules,
         };
-        let opening = embargo::OpeningTime::new(Some(opens), self.calendar.local_zone());
+        let opening = embargo::OpeningTime::new(Some(opens), self.zone_flag.local_zone());
         let rules = self.safeguards.apply(rules);
         let rules = self.embargo.apply(rules, &opening, None)?;
         let roster = match (&self.releases, &self.roster) {
             (Some(folder), _) => {
                 let places = Places::read(folder, &rules)
                     .or_fail(Exit::Usage, "the releases cannot be read")
-                    .map_err(|failure| ExpectedFileKind::Releases.or_other(folder, failure))?;
+                    .map_err(|failure| ExpectedFileKind::Releases.wrong_kind_or(folder, failure))?;
                 names::roster(&places.roster.to_string()).map_err(|error| {
                     usage_error("the releases have a name that cannot be used", error.what)
                 })?
             }
-            (None, Some(file)) => wrong_file::roster(file)?,
+            (None, Some(file)) => input_files::read_roster(file)?,
             (None, None) => small_roster(self.units, &rules)
                 .map_err(|error| usage_error("cannot generate a roster", error))?,
         };
@@ -302,7 +303,7 @@ impl NewElection {
             nodes: self.node_plans()?,
             opens,
             closes: match &self.closes {
-                Some(time) => time.resolve(&self.calendar.local_zone())?,
+                Some(time) => time.resolve(&self.zone_flag.local_zone())?,
                 None => UnixSeconds::new(opens.get().saturating_add(SIX_HOURS)),
             },
             vouchers_per_unit: self.vouchers,
@@ -399,7 +400,7 @@ impl ShowFingerprint {
 
 impl ShowElection {
     fn run(self, output: Output) -> Outcome {
-        let election = amended::open(&self.remote)?;
+        let election = amendments::open_latest(&self.remote)?;
         let latest = election.latest();
         let (rules, fingerprint) = (latest.rules(), Fingerprint::of(*election.genesis()));
         let edits = election.edits().iter().map(|it| it.words(rules));
@@ -408,25 +409,25 @@ impl ShowElection {
             let manifest = version.manifest();
             let previous = manifest.previous.and_then(|it| election.version_of(&it));
             manifest_facts(manifest, previous.map(Version::manifest))
-                .with_any("leaf", version.leaf().map(merkle::LeafIndex::get))
+                .with_nonempty("leaf", version.leaf().map(merkle::LeafIndex::get))
         });
         let mut facts = Facts::default()
             .with("election", election.id().as_str())
             .with("kind", election.kind().to_string())
             .with("fingerprint", fingerprint.to_string())
             .with("rules", rules.title())
-            .with_any("telephone", rules.telephone().map(Telephone::as_str))
+            .with_nonempty("telephone", rules.telephone().map(Telephone::as_str))
             .with("groups", groups.collect::<Vec<_>>())
             .with("candidates", contests::candidates(rules));
         facts = contests::with_contests(facts, rules, latest.roster())
-            .with_any("embargo", embargo::in_words(rules))
+            .with_nonempty("embargo", embargo::in_words(rules))
             .with("safeguards", rules.has_safeguards())
-            .with_any("amended", edits.collect::<Vec<_>>())
+            .with_nonempty("amended", edits.collect::<Vec<_>>())
             .with("units", latest.roster().unit_count())
-            .with_each("versions", versions.collect());
+            .with_list("versions", versions.collect());
         if self.units {
             let lines = latest.roster().units().map(caucus::Unit::to_line);
-            facts = facts.with_any("unit_lines", lines.collect::<Vec<_>>());
+            facts = facts.with_nonempty("unit_lines", lines.collect::<Vec<_>>());
         }
         output.facts("tally.election-shown/v1", "", &facts)
     }
@@ -462,7 +463,7 @@ fn manifest_facts(manifest: &Manifest, previous: Option<&Manifest>) -> Facts {
         .with("final_quorum", manifest.final_quorum())
         .with("opens", timestamp(manifest.opens).to_string())
         .with("closes", timestamp(manifest.closes).to_string())
-        .with_any("changes", changes)
+        .with_nonempty("changes", changes)
 }
 
 pub(crate) fn parse_origin(text: &str) -> Result<Origin, String> {

@@ -14,7 +14,7 @@ use serde::Deserialize;
 
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
-use crate::cli::shared::{Exit, Failure, Outcome, calendar, files};
+use crate::cli::shared::{Exit, Failure, Outcome, files, zone_flag};
 
 /// Warns if each node has its own log key. Tally works with that, but other programs store one key for a log. Only a
 /// new origin can change it later.
@@ -115,7 +115,11 @@ impl PlanFile {
         field: &str,
         value: &toml::Value,
     ) -> Outcome<(UnixSeconds, TimeZone)> {
-        let zone = self.time_zone.as_deref().map(calendar::zone).transpose();
+        let zone = self
+            .time_zone
+            .as_deref()
+            .map(zone_flag::parse_zone)
+            .transpose();
         let zone = zone.map_err(|why| invalid_plan(file, &format!("`time_zone`: {why}")))?;
         let text = value.as_str().map(str::to_owned);
         let text = text.or_else(|| value.as_datetime().map(ToString::to_string));
@@ -191,7 +195,7 @@ fn read_election_file<T: ToString>(
 ) -> Outcome<T> {
     let parsed = files::read_lines(file, parse)
         .and_then(|parsed| parsed.map_err(|error| invalid_plan(file, &error.to_string())))
-        .map_err(|failure| kind.or_other(file, failure))?;
+        .map_err(|failure| kind.wrong_kind_or(file, failure))?;
     files::report_normalisation(output, file, &parsed.to_string())?;
     Ok(parsed)
 }

@@ -15,8 +15,8 @@ use serde::Deserialize;
 
 use super::embargo::{self, EmbargoOptions, OpeningTime};
 use super::safeguards::{self, SafeguardOptions};
-use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
+use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
     Advise, Exit, Facts, Failure, OrFail, Outcome, Output, Progress, files, trust, warn,
 };
@@ -54,7 +54,7 @@ pub(crate) struct PromoteRehearsal {
     #[arg(long, value_name = "TIME")]
     closes: WrittenTime,
     #[command(flatten)]
-    calendar: Calendar,
+    zone_flag: ZoneFlag,
     /// The number of paper vouchers for each unit.
     #[arg(long, value_name = "NUMBER", default_value_t = 3)]
     vouchers: u8,
@@ -102,7 +102,7 @@ impl PromoteRehearsal {
             .or_fail(Exit::Failed, "the election was not written")
             .advise("give a folder that is empty or does not exist yet")?;
         drop(progress);
-        self.calendar.write(&written, live.plan.opens)?;
+        self.zone_flag.write_to_configs(&written, live.plan.opens)?;
         warn(&format!(
             "every secret key of this live election is in `{}`, unencrypted; anybody with a copy can sign as any \
              chair, publisher or node. For a night that counts, run `tally election setup` instead",
@@ -120,7 +120,7 @@ impl PromoteRehearsal {
     }
 
     fn live_plan(&self, output: Output, latest: &Version) -> Outcome<ceremony::Plan> {
-        let zone = self.calendar.local_zone();
+        let zone = self.zone_flag.local_zone();
         let (opens, closes) = (self.opens.resolve(&zone)?, self.closes.resolve(&zone)?);
         output.say(&hours_in_words(opens, closes, &self.opens.zone_or(&zone)));
         let opening = OpeningTime::new(Some(opens), zone);

@@ -14,8 +14,8 @@ use crate::cli::on_network;
 use crate::cli::shared::card_addresses::web_address;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, Progress, ReadKeyFlag, Remote, amended, files,
-    roster_changes, warn,
+    Exit, Facts, Failure, OrFail, Outcome, Output, Progress, ReadKeyFlag, Remote, amendments,
+    files, roster_changes, warn,
 };
 
 /// Print the sheets on which precincts write and sign their figures.
@@ -62,12 +62,12 @@ pub(crate) struct PrintSheets {
 impl PrintSheets {
     pub(super) fn run(self, output: Output) -> Outcome {
         files::expect_absent(&self.out, "delete it, or choose another file")?;
-        let election = amended::open(&self.remote)?;
+        let election = amendments::open_latest(&self.remote)?;
         let roster = election.latest().roster();
         let units = roster_changes::meeting_units(roster, &self.fetch_leaves(output, &election)?);
         let mut sheets = self.sheets(roster, &units)?;
         for sheet in &mut sheets {
-            sheet.pages = self.pages.as_deref();
+            sheet.site_url = self.pages.as_deref();
         }
         let rules = election.latest().rules();
         let kinds = kinds_of_spares(rules, &sheets);
@@ -83,7 +83,7 @@ impl PrintSheets {
             .with("kind", election.kind().to_string())
             .with("units", sheets.len() - spare_count)
             .with("blank", spare_count * kinds.len().max(1))
-            .with("pages", document.pages)
+            .with("pages", document.page_count)
             .with("file", &self.out);
         output.facts("tally.printed-sheets/v1", "", &facts)
     }
@@ -95,7 +95,7 @@ impl PrintSheets {
             return Ok(Vec::new());
         }
         let leaves = on_network(async {
-            Ok(amended::fetch_leaves(&self.reader.connect(output, network)?).await)
+            Ok(amendments::fetch_leaves(&self.reader.connect(output, network)?).await)
         })?;
         let mut leaves = leaves.unwrap_or_default();
         leaves.retain(|leaf| leaf.is_of(election.id(), election.genesis()));
@@ -116,7 +116,10 @@ impl PrintSheets {
         roster: &'s Roster,
         units: &'s [Unit],
     ) -> Outcome<Vec<ReportingSheet<'s>>> {
-        let counties = self.county.iter().map(|it| publish::county_in(roster, it));
+        let counties = self
+            .county
+            .iter()
+            .map(|it| publish::require_county_in(roster, it));
         let counties = counties.collect::<Outcome<Vec<_>>>()?;
         self.check_selection(units, &counties)?;
         let is_all = counties.is_empty() && self.unit.is_empty() && self.blank.is_none();
@@ -176,7 +179,7 @@ fn warn_of_missing_letters(rules: &Rules, sheets: &[ReportingSheet<'_>]) {
         names.extend(sheet.unit.map(|unit| unit.name.as_str()));
         names.extend(sheet.county.map(|county| county.name.as_str()));
     }
-    names.retain(|name| !name.is_ascii() && !pdf::unprintable(name).is_empty());
+    names.retain(|name| !name.is_ascii() && !pdf::unprintable_chars(name).is_empty());
     if !names.is_empty() {
         warn(&format!(
             "the font lacks letters of `{}`, so the sheets show `?` and the id; write the names in by hand, or change \

@@ -20,7 +20,7 @@ use receipt::leaf::StatedReason;
 
 use super::shared::args::MAX_ANSWER_BYTES;
 use super::shared::{
-    Advise, Exit, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
+    Advise, Exit, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Remote, RetryFlag,
     SendOptions, Signers, SigningSession, current_report, files, signing_session, trust, warn,
 };
 
@@ -77,7 +77,7 @@ pub(crate) struct Compare {
     #[arg(long, short)]
     yes: bool,
     #[command(flatten)]
-    patience: Patience,
+    retry: RetryFlag,
     #[command(flatten)]
     remote: Remote,
     #[command(flatten)]
@@ -148,7 +148,7 @@ impl Compare {
             dry_run: self.dry_run,
             sign_only: None,
             yes: self.yes,
-            patience: self.patience,
+            retry: self.retry,
             remote: self.remote.clone(),
             outbox: self.outbox.clone(),
             passphrases: std::mem::take(&mut self.passphrases),

@@ -26,7 +26,7 @@ pub(super) async fn confirm_if_early(session: &SigningSession) -> Outcome<()> {
     if options.yes || options.dry_run || session.output.ask("Send a real report now?")? {
         return Ok(());
     }
-    Err(session.output.declined(
+    Err(session.output.declined_failure(
         "the election has not opened; nothing was sent",
         "to practise, use --dry-run or the chair's page; to send the real result now, add --yes",
     ))

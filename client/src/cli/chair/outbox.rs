@@ -16,7 +16,7 @@ use crate::cli::on_network;
 use crate::cli::shared::effect::EffectView;
 use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Patience, ReadKeyFlag, Remote,
+    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, ReadKeyFlag, Remote, RetryFlag,
     Wording, describe, effect, files, trust, warn, warnings,
 };
 
@@ -67,7 +67,7 @@ pub(crate) struct Send {
     #[arg(long, short)]
     yes: bool,
     #[command(flatten)]
-    patience: Patience,
+    retry: RetryFlag,
     #[command(flatten)]
     remote: Remote,
     #[command(flatten)]
@@ -193,7 +193,7 @@ impl Send {
         for (name, note) in in_send_order(entries) {
             let leaf = Leaf::parse(&note).ok();
             let result = match self.confirm_send(output, &client, leaf.as_ref()).await? {
-                None => send::deliver(&outbox, &client, &name, &note, self.patience).await?,
+                None => send::deliver(&outbox, &client, &name, &note, self.retry).await?,
                 Some(exit) => unsent_result(output, &outbox, (&name, &note), exit),
             };
             output.say(&format!("{name}: {}", result.message));

@@ -317,7 +317,7 @@ impl ReportSession {
     pub(crate) fn with_findings(&self, mut result: SendResult) -> SendResult {
         let finding = |finding: &Finding| json!({ "code": finding.code.as_str(), "sentence": finding.for_chair() });
         let findings: Vec<Value> = self.findings.iter().map(finding).collect();
-        result.facts = result.facts.with_any("findings", findings);
+        result.facts = result.facts.with_nonempty("findings", findings);
         result
     }
 }
@@ -372,7 +372,7 @@ fn draft_advice(draft: &Draft) -> String {
 }
 
 /// The unit in the name of a chair's key: `<election>/<unit>/<slot>`.
-pub(crate) fn unit_of(key: &SignerKey, election: &Election) -> Outcome<Unit> {
+pub(crate) fn unit_of_key(key: &SignerKey, election: &Election) -> Outcome<Unit> {
     let name = key.verifier().name().as_str();
     let slot = signers::slot_of(election, name);
     let unit = slot.and_then(|(unit, _)| election.latest().roster().unit(&unit));

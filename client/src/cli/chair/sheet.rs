@@ -5,7 +5,7 @@ use clap::Args;
 
 use crate::cli::on_network;
 use crate::cli::shared::{
-    Facts, Failure, Outcome, Output, ReadKeyFlag, Remote, amended, current_report,
+    Facts, Failure, Outcome, Output, ReadKeyFlag, Remote, amendments, current_report,
 };
 
 /// Print an empty sheet for a unit, to fill in.
@@ -30,7 +30,7 @@ pub(crate) struct BlankSheet {
 
 impl BlankSheet {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let election = amended::open(&self.remote)?;
+        let election = amendments::open_latest(&self.remote)?;
         let version = election.latest();
         let unit = match version.roster().unit(&self.unit) {
             Some(unit) => unit.clone(),

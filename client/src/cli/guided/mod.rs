@@ -19,13 +19,13 @@ use crate::cli::shared::{Outcome, Output};
 
 /// Set up an election from a spreadsheet of precincts; sign, show and change it.
 #[derive(Debug, Subcommand)]
-pub(crate) enum SetupOrStep {
+pub(crate) enum ElectionSubcommand {
     Setup(Box<setup::Setup>),
     #[command(flatten)]
     Step(Box<authority::ElectionCommand>),
 }
 
-impl SetupOrStep {
+impl ElectionSubcommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
             Self::Setup(setup) => setup.run(output),

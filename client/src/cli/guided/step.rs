@@ -112,7 +112,7 @@ impl Step {
         let cli = without_env(Cli::command())
             .try_get_matches_from(arguments)
             .and_then(|matches| Cli::from_arg_matches(&matches));
-        Ok(cli.or_fail(Exit::Usage, &failure_text)?.verb)
+        Ok(cli.or_fail(Exit::Usage, &failure_text)?.command)
     }
 }
 

@@ -71,7 +71,7 @@ impl Admit {
             1 => "1 key can sign from now on".to_owned(),
             keys => format!("{keys} keys can sign from now on"),
         };
-        let facts = Facts::default().with_each("people", people);
+        let facts = Facts::default().with_list("people", people);
         output.result("tally.headquarters-admitted/v1", &facts, || headline)?;
         Ok(exit)
     }

@@ -7,7 +7,7 @@ use client_core::random::SystemRandom;
 use desk_client::{Card, Desks, enrolment_leaf, notes_of, notes_with_keys};
 use headquarters::CardHolders;
 use lists::card_numbers::{self, NumberedPerson};
-use lists::people::{people, role_name};
+use lists::people::{read_people, role_name};
 use note::SignerKey;
 use receipt::Election;
 use receipt::leaf::Role;
@@ -18,7 +18,7 @@ use crate::cli::on_network;
 use crate::cli::shared::card_addresses::{CardAddresses, SecondPages};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
+    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Remote, RetryFlag,
     SendOptions, files, table, trust, warn,
 };
 
@@ -76,7 +76,7 @@ pub(crate) struct StaffCards {
     #[arg(long, value_enum, default_value_t = PaperSize::Letter)]
     paper: PaperSize,
     #[command(flatten)]
-    patience: Patience,
+    retry: RetryFlag,
     #[command(flatten)]
     remote: Remote,
     #[command(flatten)]
@@ -87,7 +87,7 @@ pub(crate) struct StaffCards {
 
 impl StaffCards {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
-        let people = people(&self.list, warn)?;
+        let people = read_people(&self.list, warn)?;
         let registrars = self.passphrases.signers(output, &self.keys)?;
         let election = trust::open_folder(&self.remote.trust)?.election;
         let (assignees, is_proven, signing) = on_network(async {
@@ -100,7 +100,7 @@ impl StaffCards {
             self.confirm(output, &assignees)?;
             self.confirm_roles(output, &assignees)?;
             let cards = self.write_cards(&election, &assignees)?;
-            let time = proof_time(&desks).await;
+            let time = time_for_proofs(&desks).await;
             let lists = match time {
                 Some(time) => notes_with_keys(&election, &cards, time, registrar),
                 None => notes_of(&election, &cards, registrar),
@@ -144,7 +144,7 @@ impl StaffCards {
         let facts = Facts::default()
             .with("people", assignees.len())
             .with("numbers", numbers)
-            .with_any("ended", ended_cards)
+            .with_nonempty("ended", ended_cards)
             .with("file", &self.out)
             .with("lists", self.lists_file())
             .with("proven", is_proven)
@@ -171,7 +171,7 @@ impl StaffCards {
     /// Names the cards that will end, and asks unless the list names each by its number.
     fn confirm(&self, output: Output, assignees: &[NumberedPerson]) -> Outcome<()> {
         if !self.replace {
-            card_numbers::check_owners(assignees)?;
+            card_numbers::refuse_takeovers(assignees)?;
         }
         let new_people = assignees.iter().filter(|card| card.person.number.is_none());
         let old_cards: Vec<String> = new_people
@@ -236,7 +236,7 @@ impl StaffCards {
             // The registrars decided when they listed these people, so there is no further
             // question.
             yes: true,
-            patience: self.patience,
+            retry: self.retry,
             remote: self.remote.clone(),
             outbox: self.outbox.clone(),
             passphrases: self.passphrases.clone(),
@@ -305,7 +305,7 @@ const UNPROVEN_WARNING: &str = "these cards are unproven: a single node could ac
 
 /// The nodes' time, if they check the proofs of card holders. One node that reports it is enough. If it is wrong, the
 /// others refuse the list, so a single node cannot cause weaker cards.
-pub(crate) async fn proof_time(desks: &Desks) -> Option<u64> {
+pub(crate) async fn time_for_proofs(desks: &Desks) -> Option<u64> {
     let states = desks.each().await;
     if !states.iter().any(|state| state.proofs) {
         return None;
@@ -316,8 +316,8 @@ pub(crate) async fn proof_time(desks: &Desks) -> Option<u64> {
 }
 
 /// New cards for the people in a list, numbered from 1.
-pub(crate) fn first_cards(list: &Path) -> Outcome<Vec<Card>> {
-    let people = (1..).zip(people(list, warn)?);
+pub(crate) fn cards_for_list(list: &Path) -> Outcome<Vec<Card>> {
+    let people = (1..).zip(read_people(list, warn)?);
     let cards = people
         .map(|(number, person)| Card::new(number, person.name, person.role, &mut SystemRandom));
     Ok(cards.collect())
@@ -367,10 +367,10 @@ fn printed_card(election: &Election, card: &Card, pages: Option<&CardAddresses>)
         banner: pdf::banner(election),
         title: "Card for headquarters / Tarjeta de la sede".to_owned(),
         notice: None,
-        facts,
-        scan: Some(scan),
-        second: pages.and_then(|it| it.second_code("/desk", |pages| sign_in_link(pages, card))),
-        groups: vec![code],
+        details: facts,
+        qr_text: Some(scan),
+        second_qr: pages.and_then(|it| it.second_code("/desk", |pages| sign_in_link(pages, card))),
+        code_chunks: vec![code],
         advice: advice.map(str::to_owned).to_vec(),
     }
 }

@@ -14,7 +14,7 @@ use receipt::{Election, ElectionKind};
 
 use super::desk_failure;
 use crate::cli::on_network;
-use crate::cli::shared::calendar::zone;
+use crate::cli::shared::zone_flag::parse_zone;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Remote, guessed_columns,
     trust, warn,
@@ -66,7 +66,7 @@ pub(crate) struct SendChairList {
     #[arg(long, value_name = "TIME")]
     ends: Option<String>,
     /// The time zone of the times in the list, such as America/Chicago [default: the election's].
-    #[arg(long, value_name = "ZONE", value_parser = zone)]
+    #[arg(long, value_name = "ZONE", value_parser = parse_zone)]
     time_zone: Option<TimeZone>,
     /// Accept the guessed columns without a question.
     #[arg(long)]
@@ -119,7 +119,7 @@ impl SendChairList {
             .with("people", people)
             .with("precincts_with_a_chair", with_chair.count())
             .with("precincts_with_an_end", with_end.count())
-            .with_any("caucuses_end", describe_end_times(&chairs, &clock))
+            .with_nonempty("caucuses_end", describe_end_times(&chairs, &clock))
             .with("precincts", precincts);
         let headline = "Headquarters has the list; precincts that are not in it keep their chairs.\n\
                         Delete the file when you no longer need it. It has:";
@@ -132,7 +132,7 @@ impl SendChairList {
             Some(zone) => Some(zone.clone()),
             None => on_network(async {
                 let name = self.remote.network.desks()?.time_zone().await;
-                Ok(name.and_then(|name| zone(&name).ok()))
+                Ok(name.and_then(|name| parse_zone(&name).ok()))
             })?,
         };
         let manifest = election.latest().manifest();
@@ -152,7 +152,7 @@ impl SendChairList {
         clock: &Clock,
     ) -> Outcome<Vec<ListedChair>> {
         let list = ChairFile::open(&self.list, self.sheet.as_deref(), &self.columns, warn)?;
-        let guess = list.guess();
+        let guess = list.guessed_columns();
         if self.yes || output.can_ask() {
             guessed_columns::show(&guess, output);
         }

@@ -69,7 +69,7 @@ impl Forget {
             save_photographs,
             signers,
         } = *self;
-        let wait = Duration::from_secs(signers.options.patience.wait);
+        let wait = Duration::from_secs(signers.options.retry.wait);
         let desks = signers.options.remote.network.desks()?;
         let session = signers.open_locked(output).await?;
         let deletion_count = count_deletions(&desks).await;

@@ -126,11 +126,11 @@ impl ScopeArgs {
 
 /// The county that a person has named; fails with the similar names.
 pub(super) fn require_county(session: &SigningSession, name: &str) -> Outcome<CountyId> {
-    county_in(session.election.latest().roster(), name)
+    require_county_in(session.election.latest().roster(), name)
 }
 
 /// As [`require_county`], for a command that signs nothing.
-pub(crate) fn county_in(roster: &Roster, name: &str) -> Outcome<CountyId> {
+pub(crate) fn require_county_in(roster: &Roster, name: &str) -> Outcome<CountyId> {
     find_county(roster, name).ok_or_else(|| {
         let labels: Vec<String> = roster.counties().map(county_label).collect();
         Failure::unknown("county", &name.to_owned(), labels.iter())

@@ -190,7 +190,7 @@ impl AddUnit {
             kind,
             name: self.name.clone(),
         };
-        if let Some(fault) = names::print_fault(&unit.name) {
+        if let Some(fault) = names::card_name_fault(&unit.name) {
             return Err(Failure::usage("this name cannot be used").why(fault));
         }
         // Names in a roster file may have any letters, but this act is a note, and notes are ASCII.

@@ -161,13 +161,13 @@ impl OutboxFolder {
 
 /// How long to retry.
 #[derive(Debug, Clone, Copy, Args)]
-pub(crate) struct Patience {
+pub(crate) struct RetryFlag {
     /// How many seconds to retry before it reports "not sent yet, safe here".
     #[arg(long, value_name = "SECONDS", default_value_t = 20)]
     pub(crate) wait: u64,
 }
 
-impl Patience {
+impl RetryFlag {
     /// The schedule of retries within these seconds.
     pub(crate) fn schedule(self) -> client_core::retry::Schedule {
         client_core::retry::Schedule {

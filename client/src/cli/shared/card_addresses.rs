@@ -61,7 +61,7 @@ impl CardAddresses {
     ) -> Option<pdf::SecondQr> {
         let second = self.second.as_ref()?;
         Some(pdf::SecondQr {
-            scan: link(second),
+            qr_text: link(second),
             advice: vec![
                 "If the page has not opened after 10 seconds, scan this code, or go to the address below.".to_owned(),
                 "Si la página no se abre en 10 segundos, escanee este código o vaya a la dirección de abajo.".to_owned(),

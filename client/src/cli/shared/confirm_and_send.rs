@@ -11,7 +11,9 @@ use super::describe::{self, row};
 use super::effect::{self, EffectView};
 use super::send::{self, SendResult};
 use super::signers::{NoteSigners, SIGN_TOGETHER};
-use super::{Exit, Failure, Outcome, SessionKey, SigningSession, Wording, amended, warn, warnings};
+use super::{
+    Exit, Failure, Outcome, SessionKey, SigningSession, Wording, amendments, warn, warnings,
+};
 
 /// How many acts are on their way at the same time.
 const MAX_IN_FLIGHT: usize = 8;
@@ -240,10 +242,10 @@ impl SigningSession {
             return result;
         }
         if matches!(leaf, Leaf::Amend(_)) {
-            let advice = amended::update_bundle(self, &result);
+            let advice = amendments::update_bundle(self, &result);
             result.add_line(&advice);
         }
-        if let Some(advice) = amended::advice_on_sheets(leaf) {
+        if let Some(advice) = amendments::advice_on_sheets(leaf) {
             result.add_line(&advice);
         }
         if let Some(answer) = &self.effect_of(leaf).await {

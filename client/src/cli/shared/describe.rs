@@ -121,7 +121,9 @@ pub(crate) fn unit(election: &Election, id: &UnitId) -> String {
 /// The name of the units that a publish or hold concerns.
 pub(crate) fn scope(election: &Election, scope: &Scope, wording: &Wording) -> String {
     match scope {
-        Scope::All => wording.pick("all precincts", "all units").to_owned(),
+        Scope::All => wording
+            .screen_or_json("all precincts", "all units")
+            .to_owned(),
         Scope::County(id) => {
             let county = election.latest().roster().county(id);
             county.map_or_else(
@@ -187,11 +189,11 @@ fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording)
                 let name = name.map_or(group.as_str(), |it| &it.name);
                 Some(format!("{name} {}", cell_text(number)))
             });
-            let separator = wording.pick(", ", "  ");
+            let separator = wording.screen_or_json(", ", "  ");
             row(&column.name, cells.collect::<Vec<_>>().join(separator))
         }));
         if rules.has_contests() {
-            let columns = contest_rules.own_numbers().iter();
+            let columns = contest_rules.each_columns().iter();
             lines.extend(columns.map(|column| total_row(&sheet, column)));
         }
     }
@@ -227,7 +229,10 @@ impl Describer<'_> {
                 let unit = self.unit(&void.unit);
                 vec![
                     format!("Void the current report of {unit}; the log keeps it"),
-                    row(self.wording.pick("report", "goes"), leaf_code(&void.of)),
+                    row(
+                        self.wording.screen_or_json("report", "goes"),
+                        leaf_code(&void.of),
+                    ),
                 ]
             }
             Leaf::Dispute(dispute) => self.dispute(dispute),
@@ -272,7 +277,7 @@ impl Describer<'_> {
             Channel::Photo => "read from a photograph of the sheet",
             Channel::Room => "written down in the room",
         };
-        let title = self.wording.pick("Second entry", "Second record");
+        let title = self.wording.screen_or_json("Second entry", "Second record");
         let heading = format!("{title} of {}, {source}", self.unit(&attest.unit));
         self.with_sheet(vec![heading], &attest.figures)
     }
@@ -304,9 +309,11 @@ impl Describer<'_> {
                 format!("slot {slot} of {}", self.unit(unit))
             }
             Place::Slot { unit, slot } => format!("{} of {}", slot_holder(*slot), self.unit(unit)),
-            Place::Role(role) => format!("{} {role}", self.wording.pick("the role", "role")),
+            Place::Role(role) => {
+                format!("{} {role}", self.wording.screen_or_json("the role", "role"))
+            }
         };
-        let verb = self.wording.pick("Add", "Enrol");
+        let verb = self.wording.screen_or_json("Add", "Enrol");
         let replaces = enrol.replaces.as_ref();
         let replaces = replaces.map(|key| row("replaces", key.to_string()));
         let key = format!("{} {}", enrol.key.name(), enrol.key.id());
@@ -334,21 +341,21 @@ impl Describer<'_> {
         let corrects = submission.supersedes.as_ref();
         lines.extend(corrects.map(|leaf| row("in place of", leaf_code(leaf))));
         let voucher = submission.voucher.as_ref();
-        let label = self.wording.pick("telephone code", "voucher");
+        let label = self.wording.screen_or_json("telephone code", "voucher");
         lines.extend(voucher.map(|code| row(label, code.to_string())));
         self.with_sheet(lines, &submission.figures.attested())
     }
 
     fn review(&self, review: &Review) -> Vec<String> {
         let unit = self.unit(&review.unit);
-        let noun = self.wording.pick("precinct", "unit");
+        let noun = self.wording.screen_or_json("precinct", "unit");
         let heading = match &review.decision {
             Decision::Accept => format!("Accept the current report of {unit}"),
             Decision::Take(_) => format!("Take other figures for {unit}"),
             Decision::Ask => format!("Ask the chair of {unit}; the {noun} stays under review"),
             Decision::Hold => format!("Put {unit} under review"),
         };
-        let report_label = self.wording.pick("current report", "stands");
+        let report_label = self.wording.screen_or_json("current report", "stands");
         let mut lines = vec![heading, row(report_label, leaf_code(&review.of))];
         if let Decision::Take(leaf) = &review.decision {
             lines.push(row("figures from", leaf_code(leaf)));
@@ -375,7 +382,7 @@ impl Describer<'_> {
 
     fn recount(&self, kind: &str, recount: &CountAgain) -> Vec<String> {
         let adopt = match recount.adopt {
-            Answered::Yes => self.wording.pick(
+            Answered::Yes => self.wording.screen_or_json(
                 "these figures become the precinct's",
                 "these figures become the unit's",
             ),
@@ -440,11 +447,11 @@ impl Describer<'_> {
 
 fn revocation(revoke: &Revoke, wording: &Wording) -> Vec<String> {
     let validity = match revoke.earlier {
-        Earlier::Doubt => wording.pick(
+        Earlier::Doubt => wording.screen_or_json(
             "in doubt: its precincts come under review; their figures still count",
             "in doubt: its units come under review; their figures still count",
         ),
-        Earlier::Stand => wording.pick("stay valid", "stand"),
+        Earlier::Stand => wording.screen_or_json("stay valid", "stand"),
     };
     vec![
         "Revoke a key: it can no longer sign".to_owned(),

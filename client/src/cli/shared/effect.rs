@@ -191,7 +191,7 @@ fn lead_row(lead: &v1::LeadEffect, wording: &Wording) -> String {
     });
     // In the whole election it may be about a last seat or a threshold.
     let (name, area) = match lead.area.as_str() {
-        "" => (wording.pick("outcome", "lead"), "the election"),
+        "" => (wording.screen_or_json("outcome", "lead"), "the election"),
         county => ("lead", county),
     };
     row(name, format!("{after} instead of {before}, in {area}"))
@@ -243,7 +243,7 @@ const fn embargo_text(night: &NightState) -> &'static str {
 fn phase_text(night: &NightState, wording: &Wording) -> &'static str {
     match (night.closed, night.certification.as_str()) {
         // The night may not have opened yet.
-        (false, _) => wording.pick("not closed", "open"),
+        (false, _) => wording.screen_or_json("not closed", "open"),
         _ if Official::parse(&night.official) == Some(Official::Withheld) => {
             "closed, and unofficial while results are withheld"
         }

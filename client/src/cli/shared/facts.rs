@@ -27,7 +27,7 @@ impl Facts {
 
     /// Adds a fact unless it is empty.
     #[must_use]
-    pub(crate) fn with_any(mut self, name: &'static str, value: impl Serialize) -> Facts {
+    pub(crate) fn with_nonempty(mut self, name: &'static str, value: impl Serialize) -> Facts {
         let fact = Fact::new(value);
         if !fact.lines().is_empty() {
             self.0.push((name, fact));
@@ -37,7 +37,7 @@ impl Facts {
 
     /// Adds a list of things, each with its own facts.
     #[must_use]
-    pub(crate) fn with_each(mut self, name: &'static str, items: Vec<Facts>) -> Facts {
+    pub(crate) fn with_list(mut self, name: &'static str, items: Vec<Facts>) -> Facts {
         self.0.push((name, Fact::List(items)));
         self
     }
@@ -112,8 +112,8 @@ mod tests {
         let facts = Facts::default()
             .with("units", 9)
             .with("key_files", ["a.key", "b.key"])
-            .with_any("leaf", None::<u64>)
-            .with_each("versions", vec![Facts::default().with("version", 1)]);
+            .with_nonempty("leaf", None::<u64>)
+            .with_list("versions", vec![Facts::default().with("version", 1)]);
         let json = r#"{"units":9,"key_files":["a.key","b.key"],"versions":[{"version":1}]}"#;
         assert_eq!(serde_json::to_string(&facts).unwrap(), json);
         let lines = [

@@ -18,8 +18,8 @@ pub(crate) struct Failure {
     /// The causes, one in each line.
     pub(crate) why: Vec<String>,
     /// What to do next.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) now: Option<String>,
+    #[serde(rename = "now", skip_serializing_if = "Option::is_none")]
+    pub(crate) advice: Option<String>,
     /// The exit code.
     pub(crate) exit: Exit,
 }
@@ -34,7 +34,7 @@ impl Failure {
             exit,
             what: what.into(),
             why: Vec::new(),
-            now: None,
+            advice: None,
         }
     }
 
@@ -85,7 +85,7 @@ impl Failure {
     /// Sets what to do next.
     #[must_use]
     pub(crate) fn advise(mut self, advice: impl Into<String>) -> Failure {
-        self.now = Some(advice.into());
+        self.advice = Some(advice.into());
         self
     }
 }
@@ -131,7 +131,7 @@ impl From<ListError> for Failure {
         Failure {
             what,
             why,
-            now,
+            advice: now,
             exit,
         }
     }
@@ -150,8 +150,8 @@ impl fmt::Display for Failure {
         for why in &self.why {
             write!(formatter, "\n  why: {}", why.replace('\n', "\n       "))?;
         }
-        if let Some(now) = &self.now {
-            write!(formatter, "\n  now: {}", now.replace('\n', "\n       "))?;
+        if let Some(advice) = &self.advice {
+            write!(formatter, "\n  now: {}", advice.replace('\n', "\n       "))?;
         }
         Ok(())
     }

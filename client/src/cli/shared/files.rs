@@ -33,7 +33,7 @@ pub(crate) fn read_lines<T>(
 ) -> Outcome<Result<T, LineError>> {
     let lines = text::lines(&read_text(path)?);
     Ok(parse(&lines.text).map_err(|error| LineError {
-        line: lines.in_file(error.line),
+        line: lines.file_line(error.line),
         what: error.what,
     }))
 }

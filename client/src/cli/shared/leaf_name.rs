@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use client_core::connection::Connections;
 use client_core::text_repair::as_written;
-use client_core::verified;
+use client_core::verify_receipt;
 use merkle::{Hash, LeafHash, leaf_hash};
 use proto::v1;
 use receipt::{Election, Leaf, UnverifiedReceipt};
@@ -88,7 +88,7 @@ fn from_receipt(file: &std::path::Path, election: &Election) -> Outcome<FoundLea
         .advise("`tally outbox list` lists the leaves of the reports in this outbox")?;
     trust::require_known_kind(&unverified, election)?;
     let receipt =
-        verified(&unverified, election).map_err(|why| trust::invalid_receipt(file, why))?;
+        verify_receipt(&unverified, election).map_err(|why| trust::invalid_receipt(file, why))?;
     Ok(FoundLeaf::from_entry(receipt.entry()))
 }
 

@@ -1,9 +1,8 @@
 //! What commands share: arguments, output, failures, questions, keys and signed acts.
 
 pub(crate) mod act;
-pub(crate) mod amended;
+pub(crate) mod amendments;
 pub(crate) mod args;
-pub(crate) mod calendar;
 pub(crate) mod card_addresses;
 pub(crate) mod chosen_report;
 pub(crate) mod confirm_and_send;
@@ -18,7 +17,8 @@ pub(crate) mod failure;
 pub(crate) mod files;
 pub(crate) mod findings;
 pub(crate) mod guessed_columns;
-pub(crate) mod installed;
+pub(crate) mod input_files;
+pub(crate) mod installed_docs;
 pub(crate) mod key_card;
 pub(crate) mod key_flags;
 pub(crate) mod leaf_name;
@@ -43,10 +43,10 @@ pub(crate) mod time;
 pub(crate) mod trust;
 pub(crate) mod warnings;
 pub(crate) mod wording;
-pub(crate) mod wrong_file;
+pub(crate) mod zone_flag;
 
 pub(crate) use act::{Act, SignedAct};
-pub(crate) use args::{Network, OutboxFolder, Patience, Remote, Trust};
+pub(crate) use args::{Network, OutboxFolder, Remote, RetryFlag, Trust};
 pub(crate) use client_core::cause::causes;
 pub(crate) use exit::Exit;
 pub(crate) use facts::Facts;

@@ -1,7 +1,7 @@
 //! Warns of names that printed papers cannot show.
 
 use caucus::{Roster, Rules, counted};
-pub(crate) use lists::names::{fault, print_fault, roster, rules};
+pub(crate) use lists::names::{card_name_fault, fault, roster, rules};
 
 /// Warns of the names of precincts and counties that the printed font lacks.
 pub(crate) fn warn_of_unprintable(roster: &Roster) {
@@ -18,7 +18,7 @@ pub(crate) fn warn_of_unprintable(roster: &Roster) {
 }
 
 fn is_unprintable(name: &str) -> bool {
-    !name.is_ascii() && !pdf::unprintable(name).is_empty()
+    !name.is_ascii() && !pdf::unprintable_chars(name).is_empty()
 }
 
 /// Warns of the names in these rules that printed papers cannot show.

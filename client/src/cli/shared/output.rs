@@ -93,7 +93,7 @@ impl Output {
 
     /// The failure after a question that was not answered with yes. `advice` is shown if there is
     /// no terminal. A person who has said no is not told how to skip the question.
-    pub(crate) fn declined(self, what: impl Into<String>, advice: &str) -> Failure {
+    pub(crate) fn declined_failure(self, what: impl Into<String>, advice: &str) -> Failure {
         let failure = Failure::new(Exit::Interrupted, what);
         if self.can_ask() {
             failure

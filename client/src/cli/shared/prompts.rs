@@ -106,7 +106,7 @@ fn ask_contests(
         }
         let (id, name) = (contest.id.row(), contest.name.clone());
         let contest_row = caucus::Group { id, name };
-        for column in contest_rules.own_numbers() {
+        for column in contest_rules.each_columns() {
             ask_cell(questions, &mut raw, &contest_row, column)?;
             save(&raw)?;
         }
@@ -271,7 +271,7 @@ pub(crate) fn ask_attested(
         let groups = groups.map(|it| (contest_rules.whole_group(&it.id), &it.name, form.columns()));
         let contest_row = contest_rules
             .contest()
-            .map(|it| (it.id.row(), &it.name, contest_rules.own_numbers()));
+            .map(|it| (it.id.row(), &it.name, contest_rules.each_columns()));
         for (id, name, columns) in groups.chain(contest_row) {
             for column in columns {
                 let cell = questions.cell(&format!("{}, {name}", column.name))?;
@@ -310,7 +310,7 @@ impl Questions for Terminal {
             input = input.default(default.to_string());
         }
         let text = input.interact_text().or_fail(Exit::Interrupted, STOPPED)?;
-        whole_number(&text).map_err(|why| Failure::usage(why))
+        whole_number(&text).map_err(Failure::usage)
     }
 
     fn cell(&mut self, question: &str) -> Outcome<Cell> {

@@ -54,7 +54,7 @@ impl ReadKeyFlag {
     }
 
     /// Whether files that were fetched with this key must stay secret. If no node says otherwise, they must.
-    pub(crate) async fn reads_secrets(&self, network: &Network) -> bool {
+    pub(crate) async fn reads_embargoed(&self, network: &Network) -> bool {
         let (Some(_), Ok(connections)) = (&self.read_key, network.connect()) else {
             return false;
         };

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use clap::Args;
 use client_core::random::{Random as _, SystemRandom};
-use keyfile::{ExposedSecret, KeyFile, Passphrase, Salting, SecretFile, SecretKey};
+use keyfile::{ExposedSecret, KeyFile, Passphrase, SaltAndIv, SecretFile, SecretKey};
 use note::SignerKey;
 
 use super::{Advise, Exit, Failure, OrFail, Outcome, Output, warn};
@@ -145,13 +145,13 @@ impl Passphrases {
 
 /// Encrypts a key with a passphrase and a new salt; returns the text of its file.
 pub(crate) fn seal(key: &SecretKey, passphrase: &Passphrase) -> Outcome<String> {
-    key.to_sealed(passphrase, &new_salting())
+    key.to_sealed(passphrase, &new_salt_and_iv())
         .or_fail(Exit::Failed, "cannot encrypt the key")
 }
 
 /// As [`seal`], for the key of a certificate.
 pub(crate) fn seal_pem(pem: &str, passphrase: &Passphrase) -> Outcome<String> {
-    keyfile::seal_pem(pem, passphrase, &new_salting())
+    keyfile::seal_pem(pem, passphrase, &new_salt_and_iv())
         .or_fail(Exit::Failed, "cannot encrypt the key")
 }
 
@@ -164,8 +164,8 @@ pub(crate) fn open_pem(path: &Path, sealed_pem: &str, input: &str) -> Outcome<St
         .advise("give the passphrase that was chosen for the machines in `tally election setup`")
 }
 
-fn new_salting() -> Salting {
-    Salting {
+fn new_salt_and_iv() -> SaltAndIv {
+    SaltAndIv {
         salt: SystemRandom.id(),
         iv: SystemRandom.id(),
     }

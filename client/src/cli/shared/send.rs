@@ -14,7 +14,7 @@ use receipt::Leaf;
 use serde::Serialize;
 
 use super::rival::{self, RivalStatus};
-use super::{Exit, Facts, Failure, OrFail, Outcome, Output, Patience};
+use super::{Exit, Facts, Failure, OrFail, Outcome, Output, RetryFlag};
 
 /// The outcome of a signed note. As JSON it is the result of `submit`, `correct`, `outbox send` and the acts of
 /// headquarters.
@@ -56,7 +56,7 @@ impl SendResult {
             facts: Facts::default()
                 .with("entry", name.as_str())
                 .with("act", leaf.map(|leaf| leaf.kind().to_string()))
-                .with_any("unit", leaf.and_then(Leaf::unit).map(UnitId::as_str))
+                .with_nonempty("unit", leaf.and_then(Leaf::unit).map(UnitId::as_str))
                 .with("note", &file),
             entry: name.to_string(),
             state: "waiting",
@@ -134,9 +134,9 @@ pub(crate) async fn deliver(
     client: &Client,
     name: &EntryName,
     note: &SignedNote,
-    patience: Patience,
+    retry: RetryFlag,
 ) -> Outcome<SendResult> {
-    let client = client.clone().with_schedule(patience.schedule());
+    let client = client.clone().with_schedule(retry.schedule());
     let connections = client.connections();
     let result = SendResult::unsent(outbox, name, note);
     match client.submit_signed(note).await {
@@ -214,7 +214,7 @@ fn receipted_result(
             .facts
             .with("state", "receipted")
             .with("effect", effect)
-            .with_any("same_figures", is_same.then_some(true))
+            .with_nonempty("same_figures", is_same.then_some(true))
             .with("leaf_index", proof.index().get())
             .with("leaf_hash", proof.leaf_hash().to_hex())
             .with("code", proof.code().to_string())
@@ -268,7 +268,7 @@ fn refused_result(
         facts: result
             .facts
             .with("state", "refused")
-            .with_any("leaf_index", refusal.leaf_index)
+            .with_nonempty("leaf_index", refusal.leaf_index)
             .with("refusal", &refusal)
             .with("attempts", 0),
         state: "refused",

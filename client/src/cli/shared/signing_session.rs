@@ -24,7 +24,7 @@ use receipt::{Election, Header, Leaf};
 use super::send::{self, SendResult};
 use super::signers::{self, NoteSigners};
 use super::{
-    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
+    Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Remote, RetryFlag,
     SessionKey, Wording, current_report, describe, effect, files, key_card, trust, warn,
 };
 
@@ -60,7 +60,7 @@ pub(crate) struct SendOptions {
     #[arg(long, short)]
     pub(crate) yes: bool,
     #[command(flatten)]
-    pub(crate) patience: Patience,
+    pub(crate) retry: RetryFlag,
     #[command(flatten)]
     pub(crate) remote: Remote,
     #[command(flatten)]
@@ -284,7 +284,7 @@ impl SigningSession {
         if self.options.yes || self.options.dry_run || self.output.ask(question)? {
             return Ok(());
         }
-        Err(self.output.declined(
+        Err(self.output.declined_failure(
             "nothing was signed and nothing was sent",
             "repeat the command with --yes to sign without a question",
         ))
@@ -350,7 +350,7 @@ impl SigningSession {
         output.say(&format!("saved as {name}; sending"));
         let client = Client::new(connections.clone(), Arc::clone(&self.election));
         let mut result =
-            send::deliver(&self.outbox, &client, &name, note, self.options.patience).await?;
+            send::deliver(&self.outbox, &client, &name, note, self.options.retry).await?;
         let refusal_code = result.refusal.as_ref().map(|refusal| refusal.code.as_str());
         if refusal_code == Some("too_few_signers") {
             let file = shell::path(self.outbox.disk().path().join(format!("{name}.note")));
@@ -370,8 +370,8 @@ impl SigningSession {
     ) -> Outcome {
         let facts = leaf_facts(leaf)
             .with("says", description)
-            .with_any("warnings", answer.map(|it| &it.warnings))
-            .with_any("acts", answer.map(|it| &it.acts))
+            .with_nonempty("warnings", answer.map(|it| &it.warnings))
+            .with_nonempty("acts", answer.map(|it| &it.acts))
             .with("signers", &signers.names)
             .with("signers_needed", signers.needed)
             .with("text", leaf.text());
@@ -416,7 +416,7 @@ impl SigningSession {
 fn leaf_facts(leaf: &Leaf) -> Facts {
     Facts::default()
         .with("act", leaf.kind().to_string())
-        .with_any("unit", leaf.unit().map(ToString::to_string))
+        .with_nonempty("unit", leaf.unit().map(ToString::to_string))
 }
 
 /// Parses the reason of an act.

@@ -70,7 +70,7 @@ impl WrittenTime {
 }
 
 /// A moment in the form of a rule file, which has no seconds.
-pub(crate) fn local(moment: UnixSeconds, zone: &TimeZone) -> Option<LocalTime> {
+pub(crate) fn to_local_time(moment: UnixSeconds, zone: &TimeZone) -> Option<LocalTime> {
     let zoned = timestamp(moment).to_zoned(zone.clone());
     LocalTime::parse(&zoned.strftime("%FT%H:%M%:z").to_string())
 }

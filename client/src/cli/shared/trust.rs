@@ -19,12 +19,12 @@ pub(crate) struct VerifiedElection {
     /// The verified election.
     pub(crate) election: Arc<Election>,
     /// Whether the fingerprint came from outside the bundle.
-    pub(crate) pinned: PinSource,
+    pub(crate) fingerprint_source: FingerprintSource,
 }
 
 /// Where the fingerprint came from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum PinSource {
+pub(crate) enum FingerprintSource {
     /// It was given by the user.
     Given,
     /// It was computed from the bundle itself, so the bundle is trusted without a check.
@@ -42,7 +42,7 @@ pub(crate) fn open_folder(trust: &Trust) -> Outcome<VerifiedElection> {
 }
 
 /// The fingerprint to check against: the given one, else that of the bundle in `--bundle`.
-pub(crate) fn pin(trust: &Trust) -> Outcome<Option<Fingerprint>> {
+pub(crate) fn expected_fingerprint(trust: &Trust) -> Outcome<Option<Fingerprint>> {
     match (trust.fingerprint, &trust.bundle) {
         (Some(fingerprint), _) => Ok(Some(fingerprint)),
         (None, Some(_)) => {
@@ -63,7 +63,8 @@ pub(crate) fn open_at(
     let bundle = bundle::read_folder(folder)
         .or_fail(Exit::Usage, format!("cannot read the bundle in `{name}`"))
         .advise("`tally election bundle DIR` fetches one from a node")?;
-    let pinned = fingerprint.map_or(PinSource::FromBundle, |_| PinSource::Given);
+    let fingerprint_source =
+        fingerprint.map_or(FingerprintSource::FromBundle, |_| FingerprintSource::Given);
     let expected = fingerprint
         .or_else(|| bundle_fingerprint(&bundle))
         .ok_or_else(|| Failure::usage(format!("there is no manifest in `{name}`")))?;
@@ -74,7 +75,7 @@ pub(crate) fn open_at(
     Ok(VerifiedElection {
         bundle,
         election: Arc::new(election),
-        pinned,
+        fingerprint_source,
     })
 }
 
@@ -120,7 +121,7 @@ pub(crate) async fn open_for_sending(
             let opened = VerifiedElection {
                 bundle,
                 election: Arc::new(election),
-                pinned: PinSource::Given,
+                fingerprint_source: FingerprintSource::Given,
             };
             Ok((opened, Some(connections), true))
         }

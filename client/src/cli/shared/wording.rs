@@ -10,7 +10,7 @@ use client_core::clock::timestamp;
 use jiff::tz::TimeZone;
 use note::UnixSeconds;
 
-use super::{Network, calendar, time};
+use super::{Network, time, zone_flag};
 
 /// How long a command waits for the time zone. A node that does not respond must not delay it for longer.
 const ZONE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -69,7 +69,10 @@ impl Wording {
     pub(crate) async fn with_zone_of(mut self, network: &Network) -> Self {
         let request = async { network.desks().ok()?.time_zone().await };
         let name = tokio::time::timeout(ZONE_TIMEOUT, Box::pin(request)).await;
-        self.zone = name.ok().flatten().and_then(|it| calendar::zone(&it).ok());
+        self.zone = name
+            .ok()
+            .flatten()
+            .and_then(|it| zone_flag::parse_zone(&it).ok());
         self
     }
 
@@ -78,7 +81,7 @@ impl Wording {
     }
 
     /// The first text on a screen, the second in JSON.
-    pub(crate) const fn pick<'t>(&self, screen: &'t str, json: &'t str) -> &'t str {
+    pub(crate) const fn screen_or_json<'t>(&self, screen: &'t str, json: &'t str) -> &'t str {
         if self.is_json { json } else { screen }
     }
 

@@ -138,7 +138,7 @@ fn check_embargo(view: &View) -> Option<Check> {
 /// whole log always remains. Empty if there is no leader, or if one more loss would stop reporting. If the
 /// leader does not answer or gets no work done, only it may be stopped. A node whose files were deleted would
 /// not start again, and one in a refill would take new reports.
-/// The answer rests on a test only if the view is [tested](View::tested).
+/// The answer rests on a test only if the view is [tested](View::fetch_tested).
 pub fn restartable(view: &View) -> Vec<String> {
     if let Some(leader) = Outage::detect(view).as_ref().and_then(Outage::node_to_stop) {
         return vec![leader.to_owned()];

@@ -6,7 +6,7 @@ use client_core::answer::Trouble;
 use client_core::clock::Clock;
 use client_core::connection::{self, Connections, NodeAddress};
 use futures::future::join_all;
-use proto::health::TEST_AGE;
+use proto::health::TEST_AGE_HEADER;
 use proto::v1::{self, NodeStatus};
 use tonic::transport::Channel;
 
@@ -59,12 +59,12 @@ impl View {
 
     /// Asks every node to test the path of a report first, unless it has passed that test within the last second. Use
     /// this before you call the cluster healthy or stop a node.
-    pub async fn tested(connections: &Connections) -> View {
-        Self::tested_within(connections, 1).await
+    pub async fn fetch_tested(connections: &Connections) -> View {
+        Self::fetch_tested_within(connections, 1).await
     }
 
-    /// Like [`Self::tested`], for a caller that asks again and again and accepts a test that is so many seconds old.
-    pub async fn tested_within(connections: &Connections, seconds: u64) -> View {
+    /// Like [`Self::fetch_tested`], for a caller that asks again and again and accepts a test that is so many seconds old.
+    pub async fn fetch_tested_within(connections: &Connections, seconds: u64) -> View {
         let mut nodes = fetch_statuses(connections, Some(seconds)).await;
         if nodes.iter().any(|(_, answer)| answer.is_err()) {
             // A test may have passed just before that node failed.
@@ -173,7 +173,9 @@ async fn fetch_status(
 ) -> Result<tonic::Response<NodeStatus>, tonic::Status> {
     let mut request = tonic::Request::new(v1::GetStatusRequest {});
     if let Some(seconds) = test_age_seconds {
-        request.metadata_mut().insert(TEST_AGE, seconds.into());
+        request
+            .metadata_mut()
+            .insert(TEST_AGE_HEADER, seconds.into());
     }
     let mut client = v1::status_client::StatusClient::new(channel);
     client.get_status(request).await

@@ -136,7 +136,7 @@ impl Rules {
     }
 
     /// The `each` numbers that this contest has. Empty unless these rules are a part.
-    pub fn own_numbers(&self) -> &[Column] {
+    pub fn each_columns(&self) -> &[Column] {
         match self.extent {
             ContestScope::Part { shared_room, .. } => {
                 self.form.room.get(shared_room..).unwrap_or_default()
@@ -146,13 +146,13 @@ impl Rules {
     }
 
     /// The `each` numbers in the row of this contest.
-    pub fn numbers_in_row(&self, row: &GroupId) -> &[Column] {
+    pub fn columns_in_row(&self, row: &GroupId) -> &[Column] {
         let part = ContestId::parse(row.as_str()).and_then(|id| self.part(id));
-        part.map_or(&[], |it| it.own_numbers())
+        part.map_or(&[], |it| it.each_columns())
     }
 
     /// The `each` number that this contest does not have.
-    pub const fn omitted(&self) -> Option<ColumnId> {
+    pub const fn omitted_column(&self) -> Option<ColumnId> {
         match self.extent {
             ContestScope::Part { omitted, .. } => omitted,
             ContestScope::Single | ContestScope::Several { .. } => None,
@@ -291,7 +291,7 @@ impl Rules {
                 groups.map(move |group| Cell::of(column.id, &group.id))
             });
             let is_prefixed = self.has_contests();
-            let numbers = part.own_numbers().iter().filter(move |_| is_prefixed);
+            let numbers = part.each_columns().iter().filter(move |_| is_prefixed);
             let numbers = numbers.map(|column| Cell::total(column.id));
             columns.chain(numbers).map(move |cell| {
                 if is_prefixed {
@@ -414,7 +414,7 @@ impl Rules {
         for part in self.parts() {
             if let Some(contest) = part.contest().filter(|_| self.has_contests()) {
                 writeln!(f, "contest {} {}", contest.id, contest.name)?;
-                if let Some(id) = part.omitted() {
+                if let Some(id) = part.omitted_column() {
                     writeln!(f, "without {id}")?;
                 }
             }

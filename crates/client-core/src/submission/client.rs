@@ -115,7 +115,7 @@ pub fn check_receipt(
     bytes: &[u8],
 ) -> Result<Receipt, String> {
     let unverified = UnverifiedReceipt::parse(bytes).map_err(|error| error.to_string())?;
-    let receipt = verified(&unverified, election)?;
+    let receipt = verify_receipt(&unverified, election)?;
     match SignedNote::parse(receipt.entry()) {
         Ok(recorded) if recorded.text_hash() == note.text_hash() => Ok(receipt),
         Ok(_) | Err(_) => Err("it is a receipt for another note".to_owned()),
@@ -123,7 +123,10 @@ pub fn check_receipt(
 }
 
 /// The receipt if it is valid in this election, or the reason why it is not.
-pub fn verified(unverified: &UnverifiedReceipt, election: &Election) -> Result<Receipt, String> {
+pub fn verify_receipt(
+    unverified: &UnverifiedReceipt,
+    election: &Election,
+) -> Result<Receipt, String> {
     let verification = unverified.verify(election);
     let receipt = verification.receipt().cloned();
     receipt.ok_or_else(|| verification.summary())

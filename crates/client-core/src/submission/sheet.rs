@@ -232,7 +232,7 @@ impl Sheet {
 
 /// The empty table of one contest, with its `each` numbers.
 fn blank_table(contest_rules: &Rules) -> String {
-    let own_columns = contest_rules.own_numbers();
+    let own_columns = contest_rules.each_columns();
     let columns = contest_rules.form().columns().iter();
     let names: Vec<&str> = columns.clone().map(|it| it.name.as_str()).collect();
     let zeros: Vec<String> = columns.map(|it| format!("{} = 0", it.id)).collect();

@@ -78,7 +78,7 @@ impl ContestDelegates {
         let parts = records.rules.parts().filter(|it| it.delegation().is_some());
         let describe = |part, sheets| {
             let ranking = ranking(records, part, sheets);
-            with_full_stops(ranking.iter().flat_map(|it| it.words_of_delegates(true)))
+            with_full_stops(ranking.iter().flat_map(|it| it.delegate_sentences(true)))
         };
         let contests = parts.map(|part| Self {
             name: part

@@ -58,7 +58,7 @@ impl TotalsCheck {
 
     /// Adds the check of another contest.
     #[must_use]
-    pub fn and(mut self, other: Self) -> Self {
+    pub fn merge(mut self, other: Self) -> Self {
         self.reports = self.reports.max(other.reports);
         self.differences.extend(other.differences);
         self

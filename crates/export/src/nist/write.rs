@@ -320,7 +320,7 @@ fn contest_numbers(
     let rules = &publication.rules;
     let mut named_numbers = Vec::new();
     for contest in rules.parts().filter_map(Rules::contest) {
-        for column in rules.numbers_in_row(&contest.id.row()) {
+        for column in rules.columns_in_row(&contest.id.row()) {
             let numbers = cell_numbers(publication, areas, &Cell::of(column.id, &contest.id.row()));
             named_numbers.push((format!("{}.{}", contest.id, column.id), numbers));
         }

@@ -200,11 +200,11 @@ impl Precinct {
     /// The unit in the state that `view` shows, with all its contests. `None` if the roster never had it.
     pub fn read<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Option<Self>, Fault> {
         let view = &view.of_contest(None);
-        Worth::read(view)?.map_or(Ok(None), |worth| Self::with_worth(view, &worth, id))
+        Worth::read(view)?.map_or(Ok(None), |worth| Self::read_with_worth(view, &worth, id))
     }
 
     /// As [`Self::read`], for a caller that reads many units. `view` and `worth` are those of the whole election.
-    pub fn with_worth<T: Tables>(
+    pub fn read_with_worth<T: Tables>(
         view: &View<'_, T>,
         worth: &Worth,
         id: &UnitId,

@@ -67,7 +67,7 @@ pub(crate) fn certify(poll: &mut Poll) {
 }
 
 fn revoke(poll: &mut Poll, role: Role) {
-    let key = poll.fixture.key(&Person::Of(role, 1));
+    let key = poll.fixture.key(&Person::Staff(role, 1));
     let revoke = Revoke {
         header: poll.header(),
         key: key.verifier().into(),
@@ -307,7 +307,7 @@ fn contradict(poll: &mut Poll) {
         cells: vec![ClaimedCell { cell, claimed: 80 }],
         reason: reason("we counted more"),
     };
-    let to = poll.sign_by(&Leaf::Dispute(dispute), &[Person::Of(Role::Observer, 1)]);
+    let to = poll.sign_by(&Leaf::Dispute(dispute), &[Person::Staff(Role::Observer, 1)]);
     let answer = Answer {
         header: poll.header(),
         to,

@@ -42,7 +42,7 @@ impl Poll {
         };
         self.sign_by(
             &Leaf::Attest(Box::new(attest)),
-            &[Person::Of(Role::Operator, operator)],
+            &[Person::Staff(Role::Operator, operator)],
         )
     }
 
@@ -74,7 +74,7 @@ impl Poll {
     }
 
     fn doubt(&mut self, role: Role) {
-        let key = self.fixture.key(&Person::Of(role, 1));
+        let key = self.fixture.key(&Person::Staff(role, 1));
         let revoke = Revoke {
             header: self.header(),
             key: key.verifier().into(),

@@ -22,7 +22,7 @@ fn dispute(poll: &mut Poll, unit: &str, claimed: u64, upheld: Option<Answered>) 
         cells: vec![ClaimedCell { cell, claimed }],
         reason: reason("we counted more"),
     };
-    let to = poll.sign_by(&Leaf::Dispute(dispute), &[Person::Of(Role::Observer, 1)]);
+    let to = poll.sign_by(&Leaf::Dispute(dispute), &[Person::Staff(Role::Observer, 1)]);
     if let Some(upheld) = upheld {
         let answer = Answer {
             header: poll.header(),
@@ -30,7 +30,7 @@ fn dispute(poll: &mut Poll, unit: &str, claimed: u64, upheld: Option<Answered>) 
             upheld,
             reason: reason("the sheet says 8"),
         };
-        poll.sign_by(&Leaf::Answer(answer), &[Person::Of(Role::Reviewer, 2)]);
+        poll.sign_by(&Leaf::Answer(answer), &[Person::Staff(Role::Reviewer, 2)]);
     }
 }
 
@@ -70,9 +70,9 @@ fn disputes_are_listed_with_their_answers_and_the_reviews() {
     let time = poll.header().time.get();
     let upheld = json!({
         "unit": "p1", "name": "Polk 1", "county": "Polk", "withheld": false, "state": "upheld",
-        "leaf": 7, "time": time, "by": [name(Person::Of(Role::Observer, 1))], "reason": "we counted more",
+        "leaf": 7, "time": time, "by": [name(Person::Staff(Role::Observer, 1))], "reason": "we counted more",
         "cells": [{ "column": "votes", "group": "Ann Ames", "reported": 7, "claimed": 9, "now": 8 }],
-        "answer": { "leaf": 8, "time": time, "by": [name(Person::Of(Role::Reviewer, 2))], "reason": "the sheet says 8" },
+        "answer": { "leaf": 8, "time": time, "by": [name(Person::Staff(Role::Reviewer, 2))], "reason": "the sheet says 8" },
     });
     assert_eq!(disputes[2], upheld);
     assert_eq!(

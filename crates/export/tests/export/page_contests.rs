@@ -327,7 +327,7 @@ fn disputes_of_a_contest_leave_out_the_others() {
         }],
         reason: reason("one ballot is valid"),
     };
-    poll.sign_by(&Leaf::Dispute(dispute), &[Person::Of(Role::Observer, 1)]);
+    poll.sign_by(&Leaf::Dispute(dispute), &[Person::Staff(Role::Observer, 1)]);
     let log = DisputeLog::read(&poll.view()).unwrap();
     let list = |contest| log.list(&view(&poll, contest), Shown::Released).unwrap();
     let counts = ["", "governor", "house", "dues"].map(|it| list(it).disputes.len());

@@ -108,7 +108,7 @@ impl Poll {
     }
 
     pub(crate) fn sign(&mut self, leaf: &Leaf, role: Role) -> LeafHash {
-        self.sign_by(leaf, &[Person::Of(role, 1), Person::Of(role, 2)])
+        self.sign_by(leaf, &[Person::Staff(role, 1), Person::Staff(role, 2)])
     }
 
     pub(crate) fn sign_by(&mut self, leaf: &Leaf, signers: &[Person]) -> LeafHash {

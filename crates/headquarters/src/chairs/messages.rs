@@ -139,7 +139,7 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     /// Messages to many chairs, the newest first, with the number of chairs who have read them.
-    pub fn sent_to_many(&self) -> Result<Vec<MessageView>, Fault> {
+    pub fn broadcasts(&self) -> Result<Vec<MessageView>, Fault> {
         let mut views = Vec::new();
         for sent in self.rows.all(MESSAGES)?.into_iter().rev() {
             let Some((_, message)) = parse_note::<ChairMessage>(&sent.note) else {

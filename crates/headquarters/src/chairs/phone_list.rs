@@ -133,7 +133,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Adds calls to these chairs to the queue. A chair who already waits for a call keeps that one.
     pub(crate) fn call_chairs(&mut self, units: &[String]) -> Result<Answer, Failure> {
         self.rows.require_rule(RuleChange::Chairs)?;
-        if !self.person.role.calls_people() {
+        if !self.person.role.may_call_chairs() {
             return Err(Refusal::NotYours.into());
         }
         let mut call = None;
@@ -147,7 +147,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
 impl Role {
     /// Whether people with this role call chairs and may see their numbers.
-    pub const fn calls_people(self) -> bool {
+    pub const fn may_call_chairs(self) -> bool {
         matches!(self, Self::Operator | Self::Reviewer | Self::Supervisor)
     }
 }

@@ -90,7 +90,7 @@ impl<T: Tables> Author<'_, '_, T> {
         self.rows.set_holder(item, holder);
         // By taking an item, the person has acknowledged the move to another queue.
         if let Some(mut person) = self.rows.person(holder.person)?
-            && person.sent.take().is_some()
+            && person.queue_change.take().is_some()
         {
             self.rows.put_person(&person);
         }

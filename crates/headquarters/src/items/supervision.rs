@@ -60,7 +60,7 @@ impl<T: Tables> Author<'_, '_, T> {
         for person in people {
             let mut person = self.rows.person(*person)?.ok_or(Refusal::UnknownCard)?;
             if should_notify && person.assigned_queue() != queue {
-                person.sent = Some(self.decision_now());
+                person.queue_change = Some(self.decision_now());
             }
             person.queue = Some(queue);
             self.rows.put_person(&person);

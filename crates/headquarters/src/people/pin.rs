@@ -13,7 +13,7 @@ const MAX_TRIES: u8 = 5;
 
 /// Whether a PIN is one of those that a thief tries first: digits that repeat (`0000`, `4747`), that go up or down evenly
 /// (`1234`, `9876`, `2468`), or the number on the card (`0012`).
-pub fn is_trivial(pin: &str, number: PersonNumber) -> bool {
+pub fn is_trivial_pin(pin: &str, number: PersonNumber) -> bool {
     let digits = pin.as_bytes();
     let mut steps = digits.windows(2).map(|pair| match pair {
         [one, next] => (next.wrapping_sub(*one).wrapping_add(10)) % 10,
@@ -62,7 +62,7 @@ mod tests {
 
     #[test]
     fn pins_that_a_thief_tries_first_are_trivial() {
-        let trivial = |pin| is_trivial(pin, PersonNumber(815));
+        let trivial = |pin| is_trivial_pin(pin, PersonNumber(815));
         for pin in [
             "0000", "7777", "1234", "4321", "7890", "0987", "2468", "1212", "4747", "123123",
             "0815", "00815", "123456",

@@ -144,7 +144,7 @@ impl NewSession {
     pub fn of(command: &Command) -> Option<Self> {
         if let Command::ProvenSignIn { note } = command {
             parse_note(note).map(|(_, payload)| payload)
-        } else if let Command::ProvenTouch { text, .. } = command {
+        } else if let Command::SecurityKeySignIn { text, .. } = command {
             parse_signed_text(text)
         } else {
             None

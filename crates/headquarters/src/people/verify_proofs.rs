@@ -62,7 +62,7 @@ impl<T: Tables> Rows<'_, T> {
         let mut person = self.person(person)?.ok_or(Refusal::UnknownCard)?;
         let challenge = sha256(text.as_bytes());
         let mut keys = person.parsed_security_keys().into_iter();
-        if !keys.any(|key| key.signed(touch).as_deref() == Some(challenge.as_bytes())) {
+        if !keys.any(|key| key.verified_challenge(touch).as_deref() == Some(challenge.as_bytes())) {
             return Err(Refusal::BadSignature.into());
         }
         if person.dismissed {

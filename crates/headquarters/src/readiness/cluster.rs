@@ -1,7 +1,7 @@
 //! The checks that a node makes from what it knows of the cluster.
 
 use super::{Check, Topic, age_in_words};
-use crate::views::responses::Machines;
+use crate::views::responses::NodeCounts;
 
 /// The canary reports once a minute. Its last two reports must be this recent, so that one sent by hand does not pass.
 const MAX_CANARY_AGE_SECONDS: u64 = 300;
@@ -10,7 +10,7 @@ const MAX_CANARY_AGE_SECONDS: u64 = 300;
 #[derive(Debug)]
 pub struct ClusterFacts {
     /// The voters, and how many of them respond.
-    pub machines: Machines,
+    pub machines: NodeCounts,
     /// This node's own faults, each with the node's id.
     pub faults: Vec<String>,
     /// The builds that the freeze allows; empty without a freeze.
@@ -37,16 +37,16 @@ impl ClusterFacts {
 
     /// A node can find faults, but it cannot prove health: it does not see the other nodes' disks and certificates.
     fn check_nodes(&self) -> Check {
-        let Machines {
+        let NodeCounts {
             nodes,
-            answer,
-            record,
+            responding,
+            is_recording,
         } = self.machines;
-        let mut evidence = vec![format!("{answer} of {nodes} nodes respond")];
-        evidence.extend((!record).then(|| "nothing can be recorded".to_owned()));
+        let mut evidence = vec![format!("{responding} of {nodes} nodes respond")];
+        evidence.extend((!is_recording).then(|| "nothing can be recorded".to_owned()));
         evidence.extend(self.faults.iter().cloned());
         let evidence = evidence.join("; ");
-        if answer < nodes || !record || !self.faults.is_empty() {
+        if responding < nodes || !is_recording || !self.faults.is_empty() {
             let remedy = "run `tally doctor`, which names the cause and its remedy";
             return Check::missing(Topic::Nodes, evidence, remedy);
         }

@@ -77,8 +77,8 @@ pub struct Person {
     /// The queue to which a supervisor has assigned the person.
     pub queue: Option<Queue>,
     /// The supervisor's decision to do so, until the person takes the next item.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub sent: Option<Decision>,
+    #[serde(rename = "sent", default, skip_serializing_if = "Option::is_none")]
+    pub queue_change: Option<Decision>,
     /// Public halves of the signing keys that the person's browsers have made.
     #[serde(default)]
     pub keys: Vec<String>,
@@ -139,7 +139,7 @@ impl Person {
             name,
             role,
             queue: None,
-            sent: None,
+            queue_change: None,
             keys: Vec::new(),
             security_keys: Vec::new(),
             ended: 0,

@@ -78,7 +78,7 @@ struct ClientData {
 
 impl SecurityKey {
     /// Checks a new credential. Returns the key and the challenge that the browser was given for it.
-    pub fn added(added: &AddedKey) -> Option<(Self, Vec<u8>)> {
+    pub fn from_credential(added: &AddedKey) -> Option<(Self, Vec<u8>)> {
         let client_json = b64::decode(&added.client_data)?;
         let (site, challenge) = parse_client_data(&client_json, "webauthn.create")?;
         check_user_verified(&b64::decode(&added.authenticator_data)?, &site)?;
@@ -94,7 +94,7 @@ impl SecurityKey {
     }
 
     /// Verifies a signature by this key. Returns the signed challenge if the key's owner was verified.
-    pub fn signed(&self, touch: &Touch) -> Option<Vec<u8>> {
+    pub fn verified_challenge(&self, touch: &Touch) -> Option<Vec<u8>> {
         let client_json = b64::decode(&touch.client_data)?;
         let (site, challenge) = parse_client_data(&client_json, "webauthn.get")?;
         let mut signed_bytes = b64::decode(&touch.authenticator_data)?;

@@ -81,7 +81,7 @@ pub struct Desk {
 /// The chairs, for people at headquarters who may have to call them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Chairs"))]
-pub struct ChairsBoard {
+pub struct ChairsOverview {
     /// Every precinct with its chair.
     pub chairs: Vec<ChairView>,
     /// Messages to many chairs, the newest first.

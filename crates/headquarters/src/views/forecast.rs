@@ -24,7 +24,7 @@ pub struct Pace {
     /// Precincts that meet.
     pub expected: u64,
     /// How many precincts have reported recently, within the time [`Pace::within`].
-    pub came: u64,
+    pub recent_reports: u64,
     /// How long ago "recently" begins.
     pub within: Duration,
     /// The time since the last precinct reported. None before the first report.
@@ -34,7 +34,7 @@ pub struct Pace {
 impl Pace {
     /// Whether the recent pace no longer holds: at that pace five reports would have come since the last one.
     fn has_stopped(&self) -> bool {
-        let recent = u32::try_from(self.came).unwrap_or(u32::MAX);
+        let recent = u32::try_from(self.recent_reports).unwrap_or(u32::MAX);
         let quiet = self.quiet.filter(|quiet| *quiet >= MIN_PAUSE);
         quiet.is_some_and(|quiet| quiet.saturating_mul(recent) > self.within.saturating_mul(5))
     }
@@ -66,7 +66,11 @@ impl<T: Tables> Headquarters<'_, T> {
         let [chairs, others, ..] = self.rows.counts()?.ended;
         let missing_reports = MissingReports {
             missing: pace.expected.saturating_sub(pace.reported),
-            recent_reports: if pace.has_stopped() { 0 } else { pace.came },
+            recent_reports: if pace.has_stopped() {
+                0
+            } else {
+                pace.recent_reports
+            },
             within: pace.within,
             call_length: add_totals(chairs, others).average_time(),
         };

@@ -89,7 +89,7 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     /// The item that a supervisor has assigned to this person, who has not taken it yet.
-    pub fn given_to(&self, person: PersonNumber) -> Result<Option<OpenItem>, Fault> {
+    pub fn reserved_item(&self, person: PersonNumber) -> Result<Option<OpenItem>, Fault> {
         let reserved_item = self.rows.reserved_item(person)?;
         reserved_item.map(|item| self.summarize(item)).transpose()
     }

@@ -76,26 +76,28 @@ pub struct ActRefusal<'a> {
 
 /// The overview for supervisors.
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct Room {
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Room"))]
+pub struct Overview {
     /// All open items.
     pub items: Vec<OpenItem>,
     /// When the last precinct will have reported.
     pub forecast: Forecast,
     /// The nodes.
-    pub machines: Machines,
+    pub machines: NodeCounts,
 }
 
 /// The nodes that record reports.
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct Machines {
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Machines"))]
+pub struct NodeCounts {
     /// The number of nodes in the cluster.
     pub nodes: usize,
     /// The number of nodes that respond to this one.
-    pub answer: usize,
+    #[serde(rename = "answer")]
+    pub responding: usize,
     /// Whether reports are recorded, which needs a leader with a majority.
-    pub record: bool,
+    #[serde(rename = "record")]
+    pub is_recording: bool,
 }
 
 /// All photographed sheets.

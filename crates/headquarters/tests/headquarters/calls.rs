@@ -58,7 +58,7 @@ fn a_caller_proves_the_precinct_and_other_callers_wait_apart() {
     let request = room.request(0, Wish::NoCall);
     let stranger = room
         .fixture
-        .key(&Person::For(room.unit(1), caucus::Slot::A));
+        .key(&Person::Unit(room.unit(1), caucus::Slot::A));
     let note = signed(&request, &stranger);
     assert_eq!(
         refused(room.apply(&Command::Chair { note })),

@@ -41,7 +41,7 @@ fn listed(room: &Room, place: usize, phone: &str, ends: Option<u64>) -> ListedCh
 }
 
 fn list(room: &mut Room, time: u64, chairs: Vec<ListedChair>) -> Answer {
-    let registrar = room.fixture.key(&Person::Of(leaf::Role::Registrar, 1));
+    let registrar = room.fixture.key(&Person::Staff(leaf::Role::Registrar, 1));
     list_by(room, time, chairs, &registrar)
 }
 
@@ -64,7 +64,7 @@ fn command(room: &Room, time: u64, chairs: Vec<ListedChair>, key: &SignerKey) ->
 #[test]
 fn list_of_chairs_reads_no_other_units_or_keys() {
     let room = room();
-    let registrar = room.fixture.key(&Person::Of(leaf::Role::Registrar, 1));
+    let registrar = room.fixture.key(&Person::Staff(leaf::Role::Registrar, 1));
     let chairs = (0..10).map(|place| listed(&room, place, "515 555 0100", None));
     let command = command(&room, room.now, chairs.collect(), &registrar);
     assert_eq!(room.rows_scanned(&command), 1);
@@ -90,7 +90,7 @@ pub(crate) fn enrol(room: &mut Room, person: u32) -> SignerKey {
         replaces: None,
         reason: StatedReason::parse("works here").unwrap(),
     };
-    let registrars = [1, 2].map(|number| Person::Of(leaf::Role::Registrar, number));
+    let registrars = [1, 2].map(|number| Person::Staff(leaf::Role::Registrar, number));
     room.record(&Leaf::Enrol(enrol), &registrars);
     key
 }
@@ -143,7 +143,7 @@ fn a_registrars_list_says_whom_to_call_and_a_later_one_stays() {
     let mut room = room();
     let now = room.now;
     let own = listed(&room, 0, "515 555 0101", None);
-    let stranger = room.fixture.key(&Person::Of(leaf::Role::Operator, 1));
+    let stranger = room.fixture.key(&Person::Staff(leaf::Role::Operator, 1));
     let unsigned = list_by(&mut room, now, vec![own.clone()], &stranger);
     assert_eq!(refused(unsigned), Refusal::BadSignature);
     assert_eq!(list(&mut room, now, vec![own.clone()]), DONE);
@@ -259,7 +259,7 @@ fn a_supervisor_writes_to_chairs_with_a_key_that_registrars_have_let_in() {
     room.reports(0);
     let to_all =
         |room: &Room, key: &SignerKey| message(room, Addressees::All, "We begin at 7.", key);
-    let stranger = room.fixture.key(&Person::Of(leaf::Role::Operator, 1));
+    let stranger = room.fixture.key(&Person::Staff(leaf::Role::Operator, 1));
     let act = to_all(&room, &stranger);
     assert_eq!(
         refused(room.act(1, act)),
@@ -291,7 +291,7 @@ fn a_supervisor_writes_to_chairs_with_a_key_that_registrars_have_let_in() {
 
     tells(&mut room, 0, false, 1);
     tells(&mut room, 1, false, 2);
-    let read = room.view().sent_to_many().unwrap();
+    let read = room.view().broadcasts().unwrap();
     let read: Vec<_> = read
         .iter()
         .map(|view| (view.number, view.read, view.chairs))
@@ -344,7 +344,7 @@ fn a_chairs_question_is_answered_on_her_page_by_the_volunteer_who_took_it() {
         room.view().messages().unwrap().sent[0].to,
         BTreeSet::from([unit.clone()])
     );
-    assert!(room.view().sent_to_many().unwrap().is_empty());
+    assert!(room.view().broadcasts().unwrap().is_empty());
 }
 
 #[test]

@@ -48,7 +48,8 @@ fn room() -> Room {
 }
 
 fn registrar(room: &Room, number: u8) -> SignerKey {
-    room.fixture.key(&Person::Of(leaf::Role::Registrar, number))
+    room.fixture
+        .key(&Person::Staff(leaf::Role::Registrar, number))
 }
 
 fn forget(room: &mut Room, time: u64, registrars: &[u8]) -> Answer {
@@ -75,7 +76,7 @@ fn close(room: &mut Room) {
         header,
         reason: reason(),
     };
-    let publishers = [1, 2].map(|number| Person::Of(leaf::Role::Publisher, number));
+    let publishers = [1, 2].map(|number| Person::Staff(leaf::Role::Publisher, number));
     room.record(&Leaf::Close(close), &publishers);
 }
 
@@ -127,7 +128,7 @@ fn nothing_is_deleted_while_the_election_or_a_dispute_is_open() {
     };
     let head = room.record(
         &Leaf::Submission(submission),
-        &[Person::For(unit.clone(), Slot::A)],
+        &[Person::Unit(unit.clone(), Slot::A)],
     );
     let refusal = refused(forget(&mut room, 1, &[1, 2]));
     assert_eq!(refusal.code(), "still_open");
@@ -144,7 +145,7 @@ fn nothing_is_deleted_while_the_election_or_a_dispute_is_open() {
         }],
         reason: reason(),
     };
-    let observer = Person::Of(leaf::Role::Observer, 1);
+    let observer = Person::Staff(leaf::Role::Observer, 1);
     let to = room.record(&Leaf::Dispute(dispute), &[observer]);
     let refusal = refused(forget(&mut room, 1, &[1, 2]));
     assert!(refusal.to_string().contains("dispute"), "{refusal}");
@@ -158,7 +159,7 @@ fn nothing_is_deleted_while_the_election_or_a_dispute_is_open() {
     };
     room.record(
         &Leaf::Answer(answer),
-        &[Person::Of(leaf::Role::Reviewer, 1)],
+        &[Person::Staff(leaf::Role::Reviewer, 1)],
     );
     assert_eq!(forget(&mut room, 1, &[1, 2]), DONE);
 }

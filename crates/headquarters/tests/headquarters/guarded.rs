@@ -12,7 +12,7 @@ const DONE: Answer = Answer::Done { item: None };
 
 /// The request of a desk without a card, sent from this address.
 fn knock(person: u32, name: &str, address: &str) -> Command {
-    Command::Knock {
+    Command::AskAdmission {
         session: session(person),
         station: format!("desk {person}"),
         name: name.to_owned(),
@@ -55,7 +55,7 @@ fn a_supervisor_lets_in_operators_and_reviewers_and_no_supervisor() {
 fn the_room_does_not_show_the_code_that_a_person_has_to_say() {
     let mut room = Room::guarded(&[(1, Role::Supervisor)]);
     room.apply(&knock(3, "Zoë", "192.0.2.7"));
-    let doors = room.view().doors().unwrap();
+    let doors = room.view().admission_requests().unwrap();
     assert_eq!(
         (doors[0].name.as_str(), doors[0].code.as_str()),
         ("Zoë", "")

@@ -53,8 +53,8 @@ fn staff_list_needs_a_registrars_signature() {
         people: Vec::new(),
     };
     for person in [
-        Person::Of(receipt::leaf::Role::Operator, 1),
-        Person::Of(receipt::leaf::Role::Registrar, 9),
+        Person::Staff(receipt::leaf::Role::Operator, 1),
+        Person::Staff(receipt::leaf::Role::Registrar, 9),
     ] {
         let note = signed(&staff, &room.fixture.key(&person));
         let answer = room.apply(&Command::Staff { note });
@@ -67,7 +67,7 @@ fn a_supervisor_lets_a_desk_in_by_its_code_and_nobody_else_does() {
     let mut room = Room::with(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
-    let knock = Command::Knock {
+    let knock = Command::AskAdmission {
         session: session(3),
         station: "desk 3".to_owned(),
         name: "Zoë".to_owned(),
@@ -137,7 +137,7 @@ fn a_supervisor_moves_people_and_sees_who_is_free() {
 #[test]
 fn a_mailbox_that_nobody_looks_into_is_noticed_until_it_is_closed() {
     let mut room = Room::with(&[(1, Role::Mailbox), (2, Role::Operator)]);
-    let silent = |room: &Room| room.view().mailbox_silent().unwrap();
+    let silent = |room: &Room| room.view().mailbox_silent_seconds().unwrap();
     room.sign_in(2);
     assert_eq!(silent(&room), None);
     room.sign_in(1);

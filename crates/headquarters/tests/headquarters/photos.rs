@@ -21,7 +21,7 @@ fn image(of: &str) -> MailedImage {
 }
 
 fn arrives(room: &mut Room, of: &str) -> Answer {
-    room.apply(&headquarters::Command::Stored {
+    room.apply(&headquarters::Command::ImageStored {
         image: image(of).hash,
     })
 }

@@ -136,7 +136,7 @@ fn sign_in_with_a_keyed_card_needs_its_signature() {
         station: "desk".to_owned(),
     };
     assert_eq!(refused(room.apply(&by_key)), Refusal::UnknownCard);
-    let by_word = Command::Vouched {
+    let by_word = Command::VouchedSignIn {
         person: PersonNumber(1),
         session: session(9),
         station: "desk".to_owned(),
@@ -271,7 +271,7 @@ fn a_security_key_signs_the_session_that_it_begins() {
     };
     let text = text_for(&room, 1, 5);
     let touch = token.touched(&text);
-    let command = |text: &str| Command::ProvenTouch {
+    let command = |text: &str| Command::SecurityKeySignIn {
         text: text.to_owned(),
         touch: touch.clone(),
     };
@@ -317,7 +317,7 @@ fn a_supervisor_lets_in_the_key_that_her_page_has_shown() {
     let asked = sign_in(&room, 1, "5831");
     room.apply(&asked);
     let key = Some(own(3).verifier().to_string());
-    let knocks = room.apply(&Command::Knock {
+    let knocks = room.apply(&Command::AskAdmission {
         session: session(3),
         station: "desk 3".to_owned(),
         name: "Zoë".to_owned(),
@@ -374,7 +374,7 @@ fn an_unproven_card_works_as_before() {
     room.raise_rule_level();
     room.sign_in(1);
     assert_eq!(room.act(1, Act::Stay), DONE);
-    let vouched = Command::Vouched {
+    let vouched = Command::VouchedSignIn {
         person: PersonNumber(2),
         session: session(2),
         station: "desk".to_owned(),
@@ -400,7 +400,7 @@ fn nothing_is_proven_before_every_node_checks_it() {
     assert_eq!(room.view().people().unwrap(), before);
     // A new field in an old command is ignored.
     let key = Some(own(3).verifier().to_string());
-    room.apply(&Command::Knock {
+    room.apply(&Command::AskAdmission {
         session: session(3),
         station: "desk 3".to_owned(),
         name: "Zoë".to_owned(),
@@ -408,7 +408,7 @@ fn nothing_is_proven_before_every_node_checks_it() {
         key,
         source: None,
     });
-    assert_eq!(room.view().doors().unwrap()[0].key, None);
+    assert_eq!(room.view().admission_requests().unwrap()[0].key, None);
 }
 
 /// The web page derives the same keys and texts from the same code: `client/web/test/proof.test.mjs`.

@@ -97,7 +97,7 @@ fn an_act_waits_no_longer_once_the_log_has_it() {
     let note = signed(&room, 1);
     assert_eq!(room.act(1, Act::Propose { note }), DONE);
     // The same text, with two valid signatures.
-    let publishers = [1, 2].map(|number| Person::Of(receipt::leaf::Role::Publisher, number));
+    let publishers = [1, 2].map(|number| Person::Staff(receipt::leaf::Role::Publisher, number));
     room.record(&publish(&room), &publishers);
     assert!(room.view().proposals().unwrap().is_empty());
 }

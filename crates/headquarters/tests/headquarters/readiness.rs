@@ -5,7 +5,7 @@ use headquarters::readiness::{
     CanaryReports, Check, ClusterFacts, Findings, Headcount, Readiness, SharedFindings, State,
     Topic, UnusableFindings, Verdict,
 };
-use headquarters::{Act, Machines, PersonNumber, Role, Wish};
+use headquarters::{Act, NodeCounts, PersonNumber, Role, Wish};
 
 use crate::chairs::enrol;
 use crate::room::Room;
@@ -14,10 +14,10 @@ const NOW: u64 = 1_000_000;
 
 fn healthy() -> ClusterFacts {
     ClusterFacts {
-        machines: Machines {
+        machines: NodeCounts {
             nodes: 3,
-            answer: 3,
-            record: true,
+            responding: 3,
+            is_recording: true,
         },
         faults: Vec::new(),
         allowed_builds: vec!["1.0".to_owned()],
@@ -71,8 +71,8 @@ fn readiness_is_ready_only_if_every_item_is_proven() {
 #[test]
 fn readiness_names_each_fault_whatever_was_found_outside() {
     let faults: [(fn(&mut ClusterFacts), _); 10] = [
-        (|it| it.machines.answer = 2, Topic::Nodes),
-        (|it| it.machines.record = false, Topic::Nodes),
+        (|it| it.machines.responding = 2, Topic::Nodes),
+        (|it| it.machines.is_recording = false, Topic::Nodes),
         (|it| it.faults.push("drained".to_owned()), Topic::Nodes),
         (|it| it.allowed_builds.clear(), Topic::Build),
         (|it| it.allowed_builds.push("1.1".to_owned()), Topic::Build),

@@ -21,7 +21,7 @@ fn room() -> Room {
 fn hold(room: &mut Room) -> String {
     let report = room.fixture.night.reports[0].clone();
     let reported = Leaf::parse(&room.fixture.submission(&report)).unwrap();
-    let chair = Person::For(report.unit.clone(), caucus::Slot::A);
+    let chair = Person::Unit(report.unit.clone(), caucus::Slot::A);
     let of = room.record(&reported, &[chair]);
     let review = Review {
         header: room.fixture.header("hold"),
@@ -31,7 +31,7 @@ fn hold(room: &mut Room) -> String {
         findings: Vec::new(),
         reason: StatedReason::parse("the chair has telephoned").unwrap(),
     };
-    let reviewer = Person::Of(leaf::Role::Reviewer, 1);
+    let reviewer = Person::Staff(leaf::Role::Reviewer, 1);
     room.record(&Leaf::Review(review), &[reviewer]);
     report.unit.to_string()
 }
@@ -79,7 +79,7 @@ fn correct(room: &mut Room) {
     let note = room
         .fixture
         .report(&report.unit, report.worksheet, 2, Some(head.hash));
-    let chair = Person::For(report.unit, caucus::Slot::A);
+    let chair = Person::Unit(report.unit, caucus::Slot::A);
     room.record(&Leaf::parse(&note).unwrap(), &[chair]);
 }
 
@@ -139,7 +139,7 @@ fn a_dispute_waits_for_reviewers_until_it_is_answered() {
     };
     let to = room.record(
         &Leaf::Dispute(dispute),
-        &[Person::Of(leaf::Role::Observer, 1)],
+        &[Person::Staff(leaf::Role::Observer, 1)],
     );
     assert_eq!(waiting(&room), 1);
     let review = room.next(1, Queue::Review).unwrap();
@@ -155,7 +155,7 @@ fn a_dispute_waits_for_reviewers_until_it_is_answered() {
     };
     room.record(
         &Leaf::Answer(answer),
-        &[Person::Of(leaf::Role::Reviewer, 1)],
+        &[Person::Staff(leaf::Role::Reviewer, 1)],
     );
     assert_eq!((waiting(&room), room.next(1, Queue::Review)), (0, None));
 }

@@ -79,7 +79,7 @@ impl Room {
 
     /// The signed note of such a list.
     pub(crate) fn list_of(&self, time: Option<u64>, people: Vec<ListedPerson>) -> String {
-        let registrar = Person::Of(receipt::leaf::Role::Registrar, 1);
+        let registrar = Person::Staff(receipt::leaf::Role::Registrar, 1);
         let staff = Staff {
             election: self.fixture.election.to_string(),
             genesis: b64::encode_hash(&self.fixture.genesis()),
@@ -124,7 +124,7 @@ impl Room {
     /// A node's refusal of a command before it proposes it, if its clock shows this time.
     pub(crate) fn refusal(&self, clock: u64, command: &Command) -> Option<Refusal> {
         let bytes = serde_json::to_vec(command).unwrap();
-        headquarters::refusal(&self.state, clock, &bytes).unwrap()
+        headquarters::find_refusal(&self.state, clock, &bytes).unwrap()
     }
 
     /// Records a report by the chair of a precinct. Returns the hash of its leaf.
@@ -238,7 +238,7 @@ impl Room {
     /// Sends a request of a precinct's chair.
     pub(crate) fn chair(&mut self, place: usize, wish: Wish) -> Answer {
         let request = self.request(place, wish);
-        let chair = self.fixture.key(&Person::For(self.unit(place), Slot::A));
+        let chair = self.fixture.key(&Person::Unit(self.unit(place), Slot::A));
         let note = signed(&request, &chair);
         self.apply(&Command::Chair { note })
     }

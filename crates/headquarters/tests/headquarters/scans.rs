@@ -27,7 +27,7 @@ fn room() -> Room {
         media_type: MediaType::parse("image/jpeg").unwrap(),
         bytes: 18,
     }];
-    let chair = Person::For(room.unit(0), Slot::A);
+    let chair = Person::Unit(room.unit(0), Slot::A);
     room.record(&Leaf::Submission(submission), &[chair]);
     let images = vec![MailedImage::of("image/jpeg", PHOTOGRAPH)];
     assert!(matches!(
@@ -51,7 +51,7 @@ fn says(room: &Room, copy: Option<&[u8]>) -> ScanRelease {
 fn sign(room: &mut Room, says: &ScanRelease, signers: &[(Place, u8)]) -> Answer {
     let keys: Vec<_> = signers
         .iter()
-        .map(|(role, number)| room.fixture.key(&Person::Of(*role, *number)))
+        .map(|(role, number)| room.fixture.key(&Person::Staff(*role, *number)))
         .collect();
     let note = signed_by(says, &keys);
     room.apply(&Command::Scan { note })
@@ -59,7 +59,7 @@ fn sign(room: &mut Room, says: &ScanRelease, signers: &[(Place, u8)]) -> Answer 
 
 fn store(room: &mut Room, copy: &[u8]) {
     let image = b64::encode_hash(&sha256(copy));
-    assert_eq!(room.apply(&Command::Stored { image }), DONE);
+    assert_eq!(room.apply(&Command::ImageStored { image }), DONE);
 }
 
 /// The hashes of the released copies.

@@ -98,12 +98,12 @@ fn given_item_is_next_for_its_person_and_hidden_from_others() {
     let [first, second] = [0, 1].map(|at| items(&room)[at].id);
     assert_eq!(room.act(1, give(first, 3)), DONE);
     assert_eq!(items(&room)[0].given_to, Some(PersonNumber(3)));
-    let given = room.view().given_to(PersonNumber(3)).unwrap();
+    let given = room.view().reserved_item(PersonNumber(3)).unwrap();
     assert_eq!(given.unwrap().id, first);
     assert_eq!(room.next(2, Queue::Calls).unwrap().id, second);
     assert_eq!(room.next(4, Queue::Calls), None);
     assert_eq!(room.next(3, Queue::Photos).unwrap().id, first);
-    assert_eq!(room.view().given_to(PersonNumber(3)).unwrap(), None);
+    assert_eq!(room.view().reserved_item(PersonNumber(3)).unwrap(), None);
 }
 
 #[test]
@@ -142,7 +142,13 @@ fn moving_several_people_leaves_somebody_in_each_queue() {
 #[test]
 fn a_person_is_told_who_sent_them_until_they_take_an_item() {
     let mut room = room(1);
-    let sent = |room: &Room| room.view().person(PersonNumber(2)).unwrap().unwrap().sent;
+    let sent = |room: &Room| {
+        room.view()
+            .person(PersonNumber(2))
+            .unwrap()
+            .unwrap()
+            .queue_change
+    };
     assert_eq!(room.act(1, assign(&[2], Queue::Calls)), DONE);
     assert_eq!(sent(&room), None, "she was there already");
     assert_eq!(room.act(1, assign(&[2], Queue::Photos)), DONE);
@@ -250,7 +256,7 @@ fn the_forecast_covers_precincts_that_have_not_reported() {
     let pace = Pace {
         reported: 1_204,
         expected: 1_765,
-        came: 130,
+        recent_reports: 130,
         within: Duration::from_mins(30),
         quiet: Some(Duration::from_mins(1)),
     };
@@ -264,7 +270,13 @@ fn the_forecast_covers_precincts_that_have_not_reported() {
         (stopped.last_in_seconds, stopped.quiet_seconds),
         (None, Some(540))
     );
-    let quiet = room.view().forecast(Pace { came: 0, ..pace }).unwrap();
+    let quiet = room
+        .view()
+        .forecast(Pace {
+            recent_reports: 0,
+            ..pace
+        })
+        .unwrap();
     assert_eq!(
         (quiet.last_in_seconds, quiet.last_with_them_seconds),
         (None, None)

@@ -70,7 +70,7 @@ pub struct ContraryRecord {
 
 impl ContraryRecord {
     /// The precinct's whole sheet if this record were right. `rules` are those of the whole election.
-    pub fn if_right(&self, rules: &Rules) -> Worksheet {
+    pub fn sheet_if_correct(&self, rules: &Rules) -> Worksheet {
         let zeros = rules.of_unit(&self.unit).cells().map(|it| (it, 0));
         let sheet = self.counted.clone();
         let sheet = sheet.unwrap_or_else(|| Worksheet::new(zeros, Vec::new()));
@@ -110,7 +110,7 @@ impl<T: Tables> View<'_, T> {
     /// The precincts of this view's contest whose figures may change although they are neither missing nor under review.
     /// It reads only those with a dispute or a repeated count, and closed ones. In a count, a closed precinct gets the
     /// size of its largest record.
-    pub fn questioned_units(&self) -> Result<Vec<(Unit, OpenReason)>, Fault> {
+    pub fn unsettled_units(&self) -> Result<Vec<(Unit, OpenReason)>, Fault> {
         let mut open_units: BTreeMap<UnitId, bool> = BTreeMap::new();
         for ((unit, _), row) in rows::DISPUTES.all(self.tables)? {
             if row.answer.is_none_or(|(_, upheld)| upheld == Answered::Yes) {

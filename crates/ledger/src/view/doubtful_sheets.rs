@@ -59,7 +59,7 @@ impl<T: Tables> View<'_, T> {
         head: &Head,
         end: LeafIndex,
     ) -> Result<bool, Fault> {
-        let Some(rules) = self.shared_rules()?.filter(|it| it.has_base_of_room()) else {
+        let Some(rules) = self.shared_rules()?.filter(|it| it.has_ballot_base()) else {
             return Ok(false);
         };
         let sheet = self.figures_of(head)?.and_then(|it| it.part(&rules));

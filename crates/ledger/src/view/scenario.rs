@@ -51,7 +51,7 @@ impl Scenario {
     }
 
     /// Replaces a unit's whole sheet `old` by `new`, which is not in doubt. Returns whether that changes this contest.
-    pub fn exchange(
+    pub fn replace_sheet(
         &mut self,
         unit: &Unit,
         old: Option<&Worksheet>,
@@ -130,7 +130,7 @@ impl<T: Tables> View<'_, T> {
                 self.figures_of_optional(old_head)?,
                 self.figures_of_optional(change.after.head)?,
             );
-            let has_changed = scenario.exchange(&unit, after.as_ref(), before.as_ref())?;
+            let has_changed = scenario.replace_sheet(&unit, after.as_ref(), before.as_ref())?;
             let in_doubt = old_head.map(|head| self.was_in_doubt(&unit, &head, leaf));
             let was_in_doubt = in_doubt.transpose()? == Some(true);
             if scenario.set_doubt(&unit, before.filter(|_| was_in_doubt)) || has_changed {

@@ -68,7 +68,7 @@ impl Contest {
                 candidates: Self::candidates_of(contest),
                 winning: Winning::of_method(contest.method()),
                 delegates: DelegateSettings::default(),
-                has_blank: contest.omitted().map(|_| false),
+                has_blank: contest.omitted_column().map(|_| false),
                 counties: BTreeSet::new(),
                 split_on: split_on.map(|(id, _)| id.clone()).collect(),
             })

@@ -193,7 +193,7 @@ fn contest_index(drafts: &[DraftContest], row: &ContestRow) -> Result<usize, Str
 /// A cell has one candidate, or all answers to a question: `Yes/No`. A row without one is a heading.
 fn candidates_in(cell: &str) -> Result<Vec<String>, String> {
     let parts = cell.replace(" or ", "/").replace(" o ", "/");
-    let parts = parts.split(['/', ',', ';']).map(text::name);
+    let parts = parts.split(['/', ',', ';']).map(text::normalize_name);
     let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
     if parts.is_empty() || is_question(&parts) {
         return Ok(parts);

@@ -4,7 +4,7 @@ use std::sync::Mutex;
 
 use axum::Router;
 use axum::routing::post;
-use testkit::{MailKind, MailServer, Trouble};
+use testkit::{MailFailure, MailProvider, MailServer};
 use tokio::net::TcpListener;
 
 use super::*;
@@ -47,7 +47,7 @@ async fn take_all(
 
 #[tokio::test]
 async fn pause_is_the_time_that_exchange_suggests() {
-    let server = MailServer::start(MailKind::Exchange, TOKEN, mails(1)).unwrap();
+    let server = MailServer::start(MailProvider::Exchange, TOKEN, mails(1)).unwrap();
     let token = SignIn::Token(TOKEN.to_owned());
     for (said, seconds) in [
         (
@@ -57,7 +57,7 @@ async fn pause_is_the_time_that_exchange_suggests() {
         ("Request is throttled.", Some(60)),
         ("The requested message could not be converted", None),
     ] {
-        server.fail("UID FETCH", Trouble::Refuses(said));
+        server.fail("UID FETCH", MailFailure::Refusal(said));
         let error = take_all(&server, Marks::default(), &token)
             .await
             .unwrap_err();
@@ -77,7 +77,7 @@ fn recovered() -> Marks {
 /// Exchange keeps no keywords and refuses to search for them.
 #[tokio::test]
 async fn exchange_moves_what_was_taken_and_a_recovered_log_takes_it_again() {
-    let server = MailServer::start(MailKind::Exchange, TOKEN, mails(3)).unwrap();
+    let server = MailServer::start(MailProvider::Exchange, TOKEN, mails(3)).unwrap();
     let token = SignIn::Token(TOKEN.to_owned());
     for expected in [3, 0] {
         let taken = take_all(&server, Marks::default(), &token).await;
@@ -105,7 +105,7 @@ async fn exchange_moves_what_was_taken_and_a_recovered_log_takes_it_again() {
 #[tokio::test]
 async fn gmail_keeps_what_was_taken_and_a_recovered_log_takes_it_again() {
     let password = "contraseña de aplicación";
-    let server = MailServer::start(MailKind::Gmail, password, mails(3)).unwrap();
+    let server = MailServer::start(MailProvider::Gmail, password, mails(3)).unwrap();
     let password = SignIn::Password(password.to_owned());
     for (marks, expected) in [
         (Marks::default(), 3),
@@ -121,7 +121,7 @@ async fn gmail_keeps_what_was_taken_and_a_recovered_log_takes_it_again() {
 /// A wrong secret, a missing folder, and each command refused, interrupted or answered with a farewell.
 #[tokio::test]
 async fn every_refusal_and_every_closed_connection_is_an_error() {
-    let server = MailServer::start(MailKind::Gmail, TOKEN, mails(2)).unwrap();
+    let server = MailServer::start(MailProvider::Gmail, TOKEN, mails(2)).unwrap();
     let token = SignIn::Token(TOKEN.to_owned());
     for wrong in [
         SignIn::Token("expired".to_owned()),
@@ -142,15 +142,19 @@ async fn every_refusal_and_every_closed_connection_is_an_error() {
         "UID FETCH 1 (BODY",
         "UID STORE",
     ] {
-        for trouble in [Trouble::Refuses(why), Trouble::Leaves(why), Trouble::Closes] {
+        for trouble in [
+            MailFailure::Refusal(why),
+            MailFailure::Bye(why),
+            MailFailure::Disconnect,
+        ] {
             server.fail(command, trouble.clone());
             let error = take_all(&server, Marks::default(), &token).await;
             let said = error.unwrap_err().to_string();
             // The library does not pass on a farewell that comes while it signs in.
             let is_explained = match trouble {
-                Trouble::Leaves(_) if command == "AUTHENTICATE" => true,
-                Trouble::Closes => true,
-                Trouble::Refuses(_) | Trouble::Leaves(_) => said.contains("Account exceeded"),
+                MailFailure::Bye(_) if command == "AUTHENTICATE" => true,
+                MailFailure::Disconnect => true,
+                MailFailure::Refusal(_) | MailFailure::Bye(_) => said.contains("Account exceeded"),
             };
             assert!(is_explained, "{command}, {trouble:?}: {said}");
         }

@@ -126,7 +126,7 @@ impl SheetPage<'_> {
         let (advice, rest) = area.inset(5.0, 2.0).split_top(22.0);
         let (address, code) = rest.split_top(14.0);
         canvas.text(Typeface::Plain, SMALL_TYPE, advice, words::STUB);
-        let check_text = match self.sheet.pages {
+        let check_text = match self.sheet.site_url {
             Some(url) => format!("{}/check", url.strip_prefix("https://").unwrap_or(url)),
             None => words::CHECK_WITHOUT_HOST.to_owned(),
         };

@@ -21,7 +21,9 @@ pub(super) fn rule_lines(sheet_rules: &Rules, contest: &Rules) -> Option<[String
 
 /// Whether the votes of this contest need not add up to the ballots.
 pub(super) fn is_exception(sheet_rules: &Rules, contest: &Rules) -> bool {
-    contest.method().marks() > 1 || sheet_rules.splits(contest) || contest.omitted().is_some()
+    contest.method().marks() > 1
+        || sheet_rules.splits(contest)
+        || contest.omitted_column().is_some()
 }
 
 /// The exceptions from the check of the totals.
@@ -44,7 +46,7 @@ pub(super) fn exceptions(sheet_rules: &Rules) -> Vec<&'static str> {
             "Donde se marcan varios nombres, los votos pueden superar las boletas.",
         ]);
     }
-    if contests().any(|contest| contest.omitted().is_some()) {
+    if contests().any(|contest| contest.omitted_column().is_some()) {
         footnotes.extend([
             "In a contest without a line for blank ballots, the votes may be fewer than the ballots cast.",
             "En una contienda sin línea para boletas en blanco, puede haber menos votos que boletas.",

@@ -84,7 +84,7 @@ pub enum Column {
 
 impl Statement {
     /// How many pages it fills.
-    pub fn pages(&self, paper: Paper) -> usize {
+    pub fn page_count(&self, paper: Paper) -> usize {
         Layout::pages(paper, &self.blocks).len()
     }
 

@@ -7,7 +7,7 @@ use caucus::{
     UnitId, Worksheet, findings, published_empty, published_pool,
 };
 
-use super::{PlacedFinding, Subject};
+use super::{LocatedFinding, Subject};
 use crate::published::Published;
 use crate::series::Series;
 use crate::sheets::Sheets;
@@ -63,7 +63,7 @@ pub(super) struct SnapshotChecks<'a> {
     pub(super) sheets: &'a Sheets,
 }
 
-type FindingsByCode = BTreeMap<FindingCode, Vec<PlacedFinding>>;
+type FindingsByCode = BTreeMap<FindingCode, Vec<LocatedFinding>>;
 
 impl SnapshotChecks<'_> {
     /// The findings by code, with an entry for every code.
@@ -170,7 +170,7 @@ impl SnapshotChecks<'_> {
             if let Some(finding) = pool.and_then(|pool| published_pool(pool, rows)) {
                 let subject = Subject::Pool(id.clone());
                 let entries = by_code.entry(finding.code).or_default();
-                entries.push(PlacedFinding { subject, finding });
+                entries.push(LocatedFinding { subject, finding });
             }
         }
     }
@@ -186,7 +186,7 @@ impl SnapshotChecks<'_> {
                 earlier.finding.figures =
                     format!("{}; {}", earlier.finding.figures, finding.figures);
             }
-            None => entries.push(PlacedFinding { subject, finding }),
+            None => entries.push(LocatedFinding { subject, finding }),
         }
     }
 }

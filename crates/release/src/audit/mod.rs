@@ -33,7 +33,7 @@ pub struct Audit {
     /// of 0, and the results contain only counts of people.
     pub equivalents: Equivalents,
     /// The findings by code, with an entry for every code. The worst codes come first.
-    pub findings: BTreeMap<FindingCode, Vec<PlacedFinding>>,
+    pub findings: BTreeMap<FindingCode, Vec<LocatedFinding>>,
     /// How well the rules reproduce the published awards.
     pub reproduction: Reproduction,
     /// How many units have exactly the published equivalents.
@@ -46,7 +46,7 @@ pub struct Audit {
 
 /// A finding, with its place.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct PlacedFinding {
+pub struct LocatedFinding {
     /// The place.
     pub subject: Subject,
     /// The finding.
@@ -214,7 +214,7 @@ impl Subject {
 
 /// The codes that each unit trips.
 fn group_by_unit(
-    findings: &BTreeMap<FindingCode, Vec<PlacedFinding>>,
+    findings: &BTreeMap<FindingCode, Vec<LocatedFinding>>,
 ) -> BTreeMap<&UnitId, Vec<FindingCode>> {
     let mut units: BTreeMap<&UnitId, Vec<FindingCode>> = BTreeMap::new();
     for (code, placed) in findings {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::{fetch_missing_state, missing_entry};
 use crate::config::{BlockingExecutor, Observer, ReplicaConfig};
 use crate::error::Error;
-use crate::seams::{Fact, Log, Position, Record};
+use crate::interfaces::{Log, MetaKey, Position, Record};
 use crate::state_machine;
 use crate::suite::other_members::{OtherMembers, members};
 use crate::suite::sim::disk::{SimDisk, SimLog, SimState};
@@ -39,7 +39,7 @@ async fn purged_log(disk: &SimDisk) -> SimLog {
     log.purge_to(to, wire::log_id_to_bytes(at(1, PURGED)))
         .await
         .unwrap();
-    log.save(Fact::Members, wire::members_to_bytes(&members()))
+    log.save(MetaKey::Members, wire::members_to_bytes(&members()))
         .await
         .unwrap();
     log
@@ -50,7 +50,7 @@ async fn purged_log(disk: &SimDisk) -> SimLog {
 struct Told(Mutex<Vec<Event>>);
 
 impl Observer for Told {
-    fn applied(&self, _entries: usize, _took: Duration) {}
+    fn on_applied(&self, _entries: usize, _took: Duration) {}
 
     fn on_event(&self, event: &Event) {
         self.0.lock().unwrap().push(*event);

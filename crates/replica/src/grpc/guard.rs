@@ -119,7 +119,7 @@ fn read_ordinal(metadata: &MetadataMap, name: &'static str) -> Result<u64, Statu
 
 /// Accepts a caller whose certificate, checked against the peers' CA by TLS, names
 /// `tally://<election>/node/<ordinal>` as a URI among its alternative names.
-pub fn certificate_names(election: &str) -> CertificateCheck {
+pub fn certificate_check(election: &str) -> CertificateCheck {
     let prefix = format!("tally://{election}/node/");
     // The last accepted certificate of each node, so that it is not parsed for every call.
     let accepted = Mutex::new(BTreeMap::new());

@@ -1,4 +1,4 @@
-//! Implements [`Transport`](crate::seams::Transport) and the receiving service over tonic, with
+//! Implements [`Transport`](crate::interfaces::Transport) and the receiving service over tonic, with
 //! mutual TLS.
 //!
 //! ```text
@@ -17,7 +17,7 @@ mod transport;
 
 use tonic::transport::Server;
 
-pub use guard::{CertificateCheck, PeerGuard, certificate_names};
+pub use guard::{CertificateCheck, PeerGuard, certificate_check};
 pub use incarnations::{IncarnationLookup, Incarnations};
 pub use service::RaftService;
 pub use transport::{GrpcPeer, GrpcTransport, Headers, PeerConnection, PeerTls, TransportConfig};

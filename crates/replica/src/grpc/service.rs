@@ -10,7 +10,7 @@ use proto::raft::raft_server::{Raft, RaftServer};
 use super::{MAX_MESSAGE_BYTES, PeerGuard};
 use crate::error::RefusedMessage;
 use crate::inbound::Inbound;
-use crate::seams::State;
+use crate::interfaces::State;
 
 /// The result of a call.
 type Reply<T> = Result<Response<T>, Status>;

@@ -30,9 +30,9 @@ use super::{
     TO_INCARNATION,
 };
 use crate::error::Error;
+use crate::interfaces::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, Transport};
 use crate::mutex::lock;
 use crate::peer_node::PeerNode;
-use crate::seams::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, Transport};
 
 /// A client for calls between nodes outside consensus.
 pub type PeerConnection = PeerClient<InterceptedService<Channel, Headers>>;

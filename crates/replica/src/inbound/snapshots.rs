@@ -11,8 +11,8 @@ use proto::raft;
 
 use super::Inbound;
 use crate::error::RefusedMessage::{self, Invalid};
+use crate::interfaces::State;
 use crate::mutex::lock;
-use crate::seams::State;
 use crate::snapshot::{self, ReceivedSnapshot};
 use crate::types::{LogId, Snapshot, Vote};
 use crate::wire;

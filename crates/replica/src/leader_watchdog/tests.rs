@@ -19,7 +19,7 @@ struct Night {
 
 struct Node(Replica<SimState>, Arc<Night>);
 
-impl Receipts for Node {
+impl ReceiptSource for Node {
     fn checkpoint_size(&self) -> Option<u64> {
         Some(self.1.checkpoint.load(Relaxed))
     }
@@ -68,17 +68,20 @@ async fn judge_leader_replaces_an_idle_leader_after_one_report() {
     let (nodes, night) = start(&[1], &[2, 3]).await;
     assert_eq!(changes(&nodes[2], 30).await, [0; 0], "no report waits");
     assert_eq!(night.tests.load(Relaxed), 0);
-    nodes[1].note_unanswered_report();
+    nodes[1].record_unanswered_report();
     let changes = changes(&nodes[2], 60).await;
     assert!(matches!(changes[..], [5..=6]), "{changes:?}");
-    assert_eq!(nodes.each_ref().map(Replica::waited), [Duration::ZERO; 3]);
+    assert_eq!(
+        nodes.each_ref().map(Replica::checkpoint_wait),
+        [Duration::ZERO; 3]
+    );
 }
 
 #[tokio::test(start_paused = true)]
 async fn judge_leader_keeps_a_leader_that_passes_the_tests() {
     let (nodes, night) = start(&[], &[1, 2, 3]).await;
     for _ in 0..60 {
-        nodes[1].note_unanswered_report();
+        nodes[1].record_unanswered_report();
         assert_eq!(changes(&nodes[2], 1).await, [0; 0]);
     }
     let tests = night.tests.load(Relaxed);
@@ -89,7 +92,7 @@ async fn judge_leader_keeps_a_leader_that_passes_the_tests() {
 async fn judge_leader_keeps_a_leader_while_checkpoints_come() {
     let (nodes, night) = start(&[1], &[1, 2, 3]).await;
     for _ in 0..20 {
-        nodes[1].note_unanswered_report();
+        nodes[1].record_unanswered_report();
         assert_eq!(changes(&nodes[2], 3).await, [0; 0]);
         night.checkpoint.fetch_add(1, Relaxed);
     }
@@ -98,16 +101,16 @@ async fn judge_leader_keeps_a_leader_while_checkpoints_come() {
 #[tokio::test(start_paused = true)]
 async fn judge_leader_needs_a_majority_that_follows_the_rule() {
     let (nodes, _night) = start(&[1], &[1, 2]).await;
-    nodes[1].note_unanswered_report();
+    nodes[1].record_unanswered_report();
     assert_eq!(changes(&nodes[2], 60).await, [0; 0]);
-    assert!(nodes[1].waited() > Duration::from_secs(59));
+    assert!(nodes[1].checkpoint_wait() > Duration::from_secs(59));
 }
 
 #[tokio::test(start_paused = true)]
 async fn judge_leader_doubles_its_patience_until_a_checkpoint_comes() {
     let (nodes, night) = start(&[1, 2, 3], &[1, 2, 3]).await;
     for _ in 0..2 {
-        nodes[1].note_unanswered_report();
+        nodes[1].record_unanswered_report();
         let changes = changes(&nodes[2], 70).await;
         let pauses = changes.windows(2).map(|pair| pair[1] - pair[0]);
         let pauses: Vec<u64> = changes.first().copied().into_iter().chain(pauses).collect();
@@ -127,7 +130,7 @@ async fn judge_leader_lets_the_accused_lead_again_if_no_other_wins() {
     for node in &nodes[1..] {
         node.inner.candidacy.mark_torn();
     }
-    nodes[1].note_unanswered_report();
+    nodes[1].record_unanswered_report();
     sleep(Duration::from_secs(7)).await;
     assert!(nodes[0].propose(test_entry()).await.is_err());
     sleep(Duration::from_secs(8)).await;
@@ -137,11 +140,11 @@ async fn judge_leader_lets_the_accused_lead_again_if_no_other_wins() {
 #[tokio::test(start_paused = true)]
 async fn judge_leader_lets_a_drained_node_stand_while_reports_wait() {
     let (nodes, _night) = start(&[1], &[2, 3]).await;
-    nodes[1].stand_for_election(false);
+    nodes[1].set_electable(false);
     nodes[2].inner.candidacy.mark_torn();
     nodes[0].shutdown().await;
     assert_eq!(changes(&nodes[2], 30).await, [0; 0]);
-    nodes[2].note_unanswered_report();
+    nodes[2].record_unanswered_report();
     let changes = changes(&nodes[2], 30).await;
     assert!(matches!(changes[..], [3..=4]), "{changes:?}");
     assert_eq!(nodes[2].status().leader, Some(2));

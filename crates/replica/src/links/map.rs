@@ -31,7 +31,7 @@ impl LinkMap {
         let deposed = map.voters().find(|node| {
             // A voter without a link to the leader cannot help it, and may not know who leads.
             let accuses = |voter| map.work(voter).accused == Some(*node);
-            let opponents = map.viable_among(|it| accuses(it) || !map.is_whole(it, *node));
+            let opponents = map.viable_among(|it| accuses(it) || !map.is_linked(it, *node));
             opponents.iter().any(|it| accuses(*it)) && opponents.iter().any(|it| map.can_lead(*it))
         });
         Self { deposed, ..map }
@@ -41,7 +41,8 @@ impl LinkMap {
         let counted = self.voters().filter(|it| is_counted(*it));
         let mut viable_voters: BTreeSet<u64> = counted.filter(|it| self.can_vote(*it)).collect();
         while let Some(weak_node) = viable_voters.iter().copied().find(|node| {
-            !self.is_majority(|voter| viable_voters.contains(&voter) && self.is_whole(*node, voter))
+            !self
+                .is_majority(|voter| viable_voters.contains(&voter) && self.is_linked(*node, voter))
         }) {
             viable_voters.remove(&weak_node);
         }
@@ -49,16 +50,16 @@ impl LinkMap {
     }
 
     /// Whether the probes of `from` to `to` are known to fail.
-    pub fn fails(&self, from: u64, to: u64) -> bool {
+    pub fn probes_fail(&self, from: u64, to: u64) -> bool {
         let (caller, callee) = (self.report(from), self.report(to));
         caller.is_some_and(|it| it.unreached.contains(&to))
             || callee.is_some_and(|it| it.unreached_by.contains(&from))
     }
 
     /// Whether each of the two nodes reaches the other. A link about which neither end reports is not whole.
-    pub fn is_whole(&self, one: u64, other: u64) -> bool {
+    pub fn is_linked(&self, one: u64, other: u64) -> bool {
         let is_known = self.has_report(one) || self.has_report(other);
-        one == other || (is_known && !self.fails(one, other) && !self.fails(other, one))
+        one == other || (is_known && !self.probes_fail(one, other) && !self.probes_fail(other, one))
     }
 
     /// Whether `node` has sent a report lately, so that it is known to run.
@@ -68,17 +69,17 @@ impl LinkMap {
 
     /// Whether `node` and the voters to which it has whole links are no majority.
     pub fn is_cut_off(&self, node: u64) -> bool {
-        !self.is_majority(|voter| self.is_whole(node, voter))
+        !self.is_majority(|voter| self.is_linked(node, voter))
     }
 
     /// Whether the calls of `node` reach a majority, even if the others cannot call it.
-    pub fn calls_majority(&self, node: u64) -> bool {
-        self.is_majority(|voter| !self.fails(node, voter))
+    pub fn reaches_majority(&self, node: u64) -> bool {
+        self.is_majority(|voter| !self.probes_fail(node, voter))
     }
 
     /// Whether `node` could not record as the leader, while another node could.
     pub fn is_ignored(&self, node: u64) -> bool {
-        let helps = |voter| self.can_vote(voter) && self.is_whole(node, voter);
+        let helps = |voter| self.can_vote(voter) && self.is_linked(node, voter);
         let is_cut_off = !self.viable_voters.contains(&node) && !self.is_majority(helps);
         self.deposed == Some(node) || (is_cut_off && !self.viable_voters.is_empty())
     }

@@ -14,8 +14,8 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 use proto::raft;
 
 use super::Links;
+use crate::interfaces::{Lane, Peer, State, Transport};
 use crate::peer_node::PeerNode;
-use crate::seams::{Lane, Peer, State, Transport};
 use crate::state_machine::Raft;
 use crate::wire;
 

@@ -116,7 +116,7 @@ async fn hand_over_refuses_a_node_that_is_cut_off() {
 async fn hand_over_passes_over_a_drained_node() {
     for drained in [2, 3] {
         let nodes = InProcessCluster::default().start_all().await;
-        nodes[drained - 1].stand_for_election(false);
+        nodes[drained - 1].set_electable(false);
         sleep(Duration::from_millis(200)).await;
         let ordinal = nodes[drained - 1].status().ordinal;
         let refused = nodes[0].transfer_leadership_to(ordinal).await;

@@ -12,8 +12,8 @@ use tokio::time::timeout;
 use super::acknowledged::Acknowledgements;
 use super::progress::{AppendProgress, watch_progress};
 use super::{rpc_error, unreachable};
+use crate::interfaces::Peer;
 use crate::links::Links;
-use crate::seams::Peer;
 use crate::types::{AppendEntries, AppendResult, RpcError};
 use crate::wire;
 

@@ -10,8 +10,8 @@ use futures::channel::mpsc::{self, UnboundedSender};
 
 use super::follower::{Answers, Follower};
 use super::rpc_error;
+use crate::interfaces::{Peer, PeerFailure};
 use crate::mutex::lock;
-use crate::seams::{Peer, PeerFailure};
 use crate::types::{AppendEntries, AppendResult, RpcError};
 
 /// The stream between two heartbeats.

@@ -8,8 +8,8 @@ use futures::stream::{self, Stream, StreamExt};
 use tokio::time::{Instant, timeout_at};
 
 use super::{rpc_error, unreachable, unreadable};
+use crate::interfaces::{AppendResponses, PeerFailure};
 use crate::mutex::lock;
-use crate::seams::{AppendResponses, PeerFailure};
 use crate::types::{AppendResult, RpcError};
 use crate::wire;
 

@@ -9,7 +9,7 @@ use tokio::sync::oneshot;
 
 use store::{LogDb, Recovery};
 
-use crate::seams::{Bounds, Fact, FlushCallback, Log, Position, Record};
+use crate::interfaces::{Bounds, FlushCallback, Log, MetaKey, Position, Record};
 
 /// The log of one node, over its [`LogDb`].
 #[derive(Debug)]
@@ -38,11 +38,11 @@ impl RocksLog {
     }
 }
 
-const fn key_name(key: Fact) -> &'static str {
+const fn key_name(key: MetaKey) -> &'static str {
     match key {
-        Fact::Vote => "vote",
-        Fact::Committed => "committed",
-        Fact::Members => "members",
+        MetaKey::Vote => "vote",
+        MetaKey::Committed => "committed",
+        MetaKey::Members => "members",
     }
 }
 
@@ -99,16 +99,16 @@ impl Log for RocksLog {
         Ok(entries.into_iter().map(to_record).collect())
     }
 
-    async fn save(&self, key: Fact, value: Bytes) -> io::Result<()> {
+    async fn save(&self, key: MetaKey, value: Bytes) -> io::Result<()> {
         self.submit(|log, done| log.save_meta(key_name(key), value, done))
             .await
     }
 
-    fn save_lazily(&self, key: Fact, value: Bytes) {
+    fn save_lazily(&self, key: MetaKey, value: Bytes) {
         self.database.save_meta_lazily(key_name(key), value);
     }
 
-    fn meta(&self, key: Fact) -> io::Result<Option<Bytes>> {
+    fn meta(&self, key: MetaKey) -> io::Result<Option<Bytes>> {
         Ok(self.database.meta(key_name(key))?)
     }
 

@@ -33,15 +33,15 @@ mod tests {
     use testkit::Fixture;
 
     use super::*;
+    use crate::interfaces::State;
     use crate::rocks::RocksState;
-    use crate::seams::State;
 
     #[test]
     fn it_is_read_again_when_a_unit_changes_and_not_before() {
         let folder = tempfile::tempdir().unwrap();
         let state = RocksState::open(&DataDir::lock(folder.path()).unwrap()).unwrap();
         let commit = |changes| state.commit(changes, Bytes::from_static(b"1")).unwrap();
-        let roster = || state.read_at_once(|tables| View::new(tables).shared_roster());
+        let roster = || state.read_snapshot(|tables| View::new(tables).shared_roster());
         assert_eq!(roster(), Ok(None));
 
         let fixture = Fixture::small();
@@ -63,7 +63,7 @@ mod tests {
             key: unit.id.as_str().as_bytes().to_vec(),
             value: None,
         };
-        let before = state.read_at_once(|tables| {
+        let before = state.read_snapshot(|tables| {
             commit(Changes { rows: vec![gone] });
             View::new(tables).shared_roster()
         });

@@ -23,9 +23,9 @@ use store::{CheckpointFile, DataDir, StateDb, StateSnapshot, StateStore};
 use super::cache::{CommitCount, NotCached, TableCache};
 use super::roster::RosterCache;
 use super::write_buffer::{PendingCommits, WriteBuffer};
+use crate::interfaces::{Image, ImageFile, IncomingImage, State};
 use crate::mutex::lock;
 use crate::recent_cache::RecentCache;
-use crate::seams::{Image, ImageFile, Incoming, State};
 use crate::state_machine::read_position;
 use crate::verified_lines::VerifiedLines;
 use crate::wire;
@@ -107,17 +107,17 @@ impl RocksState {
 
     /// Whether commands of headquarters are missing, because a release that skips them ran on this
     /// state after headquarters had begun.
-    pub fn lacks_work(&self) -> Result<bool, Fault> {
+    pub fn lacks_headquarters(&self) -> Result<bool, Fault> {
         let applied = State::applied(self).map_err(|error| Fault::Storage {
             table: Table::Side,
             what: error.to_string(),
         })?;
         let applies_work = applied.is_some_and(wire::applied_with_work);
-        Ok(!applies_work && Headquarters::new(self, 0).is_open()?)
+        Ok(!applies_work && Headquarters::new(self, 0).was_used()?)
     }
 
     /// Reads the state at one moment, while commits go on.
-    pub fn read_at_once<R>(&self, read: impl FnOnce(&FrozenTables<'_>) -> R) -> R {
+    pub fn read_snapshot<R>(&self, read: impl FnOnce(&TablesSnapshot<'_>) -> R) -> R {
         // Read before the snapshot is taken: the snapshot includes these commits, and may include
         // more.
         let commits = self.cache.written_commits();
@@ -125,7 +125,7 @@ impl RocksState {
         let database = OnceCell::new();
         let snapshot = || database.get_or_init(|| self.store.current()).snapshot();
         let (pending, snapshot) = self.write_buffer.pending_with_snapshot(snapshot);
-        let frozen = FrozenTables {
+        let frozen = TablesSnapshot {
             state: self,
             stored: StoredRows(snapshot),
             pending,
@@ -175,12 +175,12 @@ fn to_fault(table: Table) -> impl FnOnce(store::Error) -> Fault {
 impl Tables for RocksState {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
         let cached = self.cache.read(CommitCount::ALL, table, key);
-        cached.or_else(|NotCached| self.read_at_once(|tables| tables.read(table, key)))
+        cached.or_else(|NotCached| self.read_snapshot(|tables| tables.read(table, key)))
     }
 
     fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
         let cached = self.cache.scan(CommitCount::ALL, table, prefix, visit);
-        cached.or_else(|NotCached| self.read_at_once(|tables| tables.scan(table, prefix, visit)))
+        cached.or_else(|NotCached| self.read_snapshot(|tables| tables.scan(table, prefix, visit)))
     }
 
     fn accepts(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
@@ -202,7 +202,7 @@ impl Tables for RocksState {
     missing_debug_implementations,
     reason = "a handle to a RocksDB snapshot, which has nothing to show"
 )]
-pub struct FrozenTables<'a> {
+pub struct TablesSnapshot<'a> {
     state: &'a RocksState,
     stored: StoredRows<'a>,
     pending: PendingCommits,
@@ -224,7 +224,7 @@ impl Tables for StoredRows<'_> {
     }
 }
 
-impl FrozenTables<'_> {
+impl TablesSnapshot<'_> {
     /// The last log entry that this state has applied, from the same snapshot as every row; `None` before the
     /// first. [`Replica::applied_watch`](crate::Replica::applied_watch) is updated after the commit and must not be
     /// paired with data read here.
@@ -246,7 +246,7 @@ impl FrozenTables<'_> {
     }
 }
 
-impl Tables for FrozenTables<'_> {
+impl Tables for TablesSnapshot<'_> {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
         let cached = self.state.cache.read(self.commits, table, key);
         cached.or_else(|NotCached| match self.pending.change(table, key) {
@@ -291,10 +291,10 @@ impl Tables for FrozenTables<'_> {
 
 impl State for RocksState {
     type Image = RocksImage;
-    type Incoming = RocksIncoming;
+    type IncomingImage = RocksIncomingImage;
 
     fn applied(&self) -> io::Result<Option<Bytes>> {
-        self.read_at_once(|tables| Ok(tables.applied()?))
+        self.read_snapshot(|tables| Ok(tables.applied()?))
     }
 
     fn commit(&self, changes: Changes, applied: Bytes) -> io::Result<()> {
@@ -310,7 +310,7 @@ impl State for RocksState {
         Ok(self.store.current().sync_wal()?)
     }
 
-    fn freeze(&self) -> io::Result<RocksImage> {
+    fn make_image(&self) -> io::Result<RocksImage> {
         self.write()?;
         let path = self.new_path();
         // RocksDB flushes all tables for a checkpoint. That makes the state durable, so the log
@@ -333,8 +333,8 @@ impl State for RocksState {
         Ok(lock(&self.current).clone())
     }
 
-    fn receive(&self) -> io::Result<RocksIncoming> {
-        Ok(RocksIncoming {
+    fn receive(&self) -> io::Result<RocksIncomingImage> {
+        Ok(RocksIncomingImage {
             folder: Folder::temporary(self.store.receive()?),
             store: Arc::clone(&self.store),
             files: Vec::new(),
@@ -352,7 +352,7 @@ impl State for RocksState {
         installed?;
         image.folder.keep();
         // The received folder is the state now, so other nodes are sent a copy of it.
-        self.freeze()?;
+        self.make_image()?;
         Ok(())
     }
 }
@@ -427,14 +427,14 @@ impl Image for RocksImage {
 
 /// A state that is being received. There is room for one at a time.
 #[derive(Debug)]
-pub struct RocksIncoming {
+pub struct RocksIncomingImage {
     folder: Folder,
     store: Arc<StateStore>,
     files: Vec<ImageFile>,
     open: Option<File>,
 }
 
-impl Incoming for RocksIncoming {
+impl IncomingImage for RocksIncomingImage {
     type Image = RocksImage;
 
     fn create(&mut self, name: &str) -> io::Result<()> {
@@ -487,7 +487,7 @@ mod tests {
         };
         let applied = wire::applied_to_bytes(&position);
         state.commit(Changes { rows: Vec::new() }, applied).unwrap();
-        state.freeze().unwrap()
+        state.make_image().unwrap()
     }
 
     #[test]

@@ -15,8 +15,8 @@ use super::{
 };
 use crate::config::BlockingExecutor;
 use crate::error::RefusedMessage;
+use crate::interfaces::State;
 use crate::peer_node::PeerNode;
-use crate::seams::State;
 use crate::suite::sim::disk::{SimDisk, SimImage, SimState};
 use crate::types::{LeaderId, LogId, Membership, SnapshotMeta, StoredMembership, Vote};
 use crate::wire;
@@ -61,7 +61,7 @@ fn state() -> SimState {
 }
 
 async fn sent(state: &SimState) -> Vec<SnapshotFrame> {
-    let image = state.freeze().unwrap();
+    let image = state.make_image().unwrap();
     let header = header(Some(&Vote::new_committed(3, LEADER)), &meta());
     let failure = ErrorSlot::default();
     let frames = frames(

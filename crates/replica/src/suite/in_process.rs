@@ -12,7 +12,7 @@ use proto::raft;
 use super::other_members::members;
 use super::sim::disk::{SimDisk, SimState};
 use crate::config::BlockingExecutor;
-use crate::seams::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, Transport};
+use crate::interfaces::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, Transport};
 use crate::{Inbound, PeerNode, RefusedMessage, Replica, ReplicaConfig};
 
 /// The nodes that can be called.

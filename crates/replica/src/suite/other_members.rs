@@ -11,7 +11,9 @@ use proto::raft;
 
 use super::sim::disk::SimDisk;
 use crate::config::BlockingExecutor;
-use crate::seams::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, State, Transport};
+use crate::interfaces::{
+    AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, State, Transport,
+};
 use crate::snapshot::{self, ErrorSlot};
 use crate::types::{LeaderId, LogId, Membership, SnapshotMeta, StoredMembership, Vote};
 use crate::{PeerNode, wire};
@@ -154,7 +156,7 @@ pub(crate) fn snapshot_up_to(
         .unwrap();
     snapshot::frames(
         snapshot::header(vote, &meta),
-        sender_state.freeze().unwrap(),
+        sender_state.make_image().unwrap(),
         BlockingExecutor::InPlace,
         ErrorSlot::default(),
     )

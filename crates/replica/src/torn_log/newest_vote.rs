@@ -30,7 +30,7 @@ use tokio::time::sleep;
 use super::fetch_vote;
 use crate::config::ReplicaConfig;
 use crate::error::Error;
-use crate::seams::{Fact, Log, State, Transport};
+use crate::interfaces::{Log, MetaKey, State, Transport};
 use crate::state_machine;
 use crate::types::{Membership, Payload, Vote};
 use crate::wire;
@@ -54,7 +54,7 @@ pub(crate) async fn save_newest_vote<L: Log, S: State, T: Transport>(
     transport: &T,
 ) -> Result<(), Error> {
     let membership = last_membership(log, state).await.map_err(Error::fatal)?;
-    let own_leader = log.meta(Fact::Vote).map_err(Error::fatal)?;
+    let own_leader = log.meta(MetaKey::Vote).map_err(Error::fatal)?;
     let own_leader = own_leader.map(wire::vote_from_bytes).transpose();
     let own_leader = own_leader.map_err(Error::fatal)?.map(|vote| vote.leader_id);
     sleep(config.vote_deadline).await;
@@ -88,7 +88,7 @@ pub(crate) async fn save_newest_vote<L: Log, S: State, T: Transport>(
         // lead on.
         Some(leader) if newest != own_leader => {
             let vote = Vote::new(leader.term, leader.node_id);
-            let save = log.save(Fact::Vote, wire::vote_to_bytes(&vote));
+            let save = log.save(MetaKey::Vote, wire::vote_to_bytes(&vote));
             save.await.map_err(Error::fatal)
         }
         Some(_) | None => Ok(()),

@@ -6,7 +6,7 @@ use futures::stream::{self, StreamExt};
 
 use proto::raft;
 
-use crate::seams::{Fact, Log as _, Position, Record};
+use crate::interfaces::{Log as _, MetaKey, Position, Record};
 use crate::suite::other_members::{OtherMembers, members};
 use crate::suite::sim::disk::{SimDisk, SimState};
 use crate::types::{AppendEntries, Entry, LeaderId, LogId, Payload, Vote};
@@ -22,7 +22,7 @@ async fn torn_disk() -> SimDisk {
     };
     log.append(vec![record], Box::new(|_| {}));
     let vote = Vote::new_committed(1, 1);
-    log.save(Fact::Vote, wire::vote_to_bytes(&vote))
+    log.save(MetaKey::Vote, wire::vote_to_bytes(&vote))
         .await
         .unwrap();
     disk.tear();
@@ -154,7 +154,7 @@ async fn an_orderly_end_is_no_failure() {
     let disk = SimDisk::new(1, 100..200);
     let replica = node_three(&disk, OtherMembers::default()).await.unwrap();
     let watching = replica.clone();
-    let failed = tokio::spawn(async move { watching.fatal().await });
+    let failed = tokio::spawn(async move { watching.wait_for_failure().await });
     replica.shutdown().await;
     let waited = tokio::time::timeout(std::time::Duration::from_mins(1), failed).await;
     assert!(waited.is_err(), "{waited:?}");

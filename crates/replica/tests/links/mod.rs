@@ -9,8 +9,8 @@ use proto::raft;
 use proto::raft::raft_server::{Raft, RaftServer};
 use proto::raft::snapshot_frame::Frame;
 use replica::PeerNode;
-use replica::grpc::{GrpcTransport, Incarnations, PeerGuard, TransportConfig, certificate_names};
-use replica::seams::{Lane, Peer, Transport};
+use replica::grpc::{GrpcTransport, Incarnations, PeerGuard, TransportConfig, certificate_check};
+use replica::interfaces::{Lane, Peer, Transport};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
@@ -86,7 +86,7 @@ fn serve(server: Server, listener: TcpListener, authority: &Authority) -> JoinHa
         incarnation_text(2),
         Arc::new(|other| Some(incarnation_text(other))),
     );
-    let guard = PeerGuard::new(GENESIS, 2, incarnations, certificate_names(ELECTION));
+    let guard = PeerGuard::new(GENESIS, 2, incarnations, certificate_check(ELECTION));
     let serving = secured(server, &authority.node(2))
         .add_service(RaftServer::new(Obliging(guard)))
         .serve_with_incoming(TcpListenerStream::new(listener));

@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use bytes::Bytes;
 use ledger::{Changes, Memory};
-use replica::seams::{Fact, Position, Record};
+use replica::interfaces::{MetaKey, Position, Record};
 use testkit::Random;
 
 pub use image::SimImage;
@@ -26,7 +26,7 @@ pub use state::SimState;
 struct Contents {
     purged: Option<(Position, Bytes)>,
     records: BTreeMap<u64, Record>,
-    facts: BTreeMap<Fact, Bytes>,
+    facts: BTreeMap<MetaKey, Bytes>,
 }
 
 #[derive(Debug, Clone)]
@@ -34,7 +34,7 @@ enum Write {
     Append(Vec<Record>),
     Truncate(Option<u64>),
     Purge(Position, Bytes),
-    Fact(Fact, Bytes),
+    Meta(MetaKey, Bytes),
 }
 
 impl Contents {
@@ -56,7 +56,7 @@ impl Contents {
                 self.records = self.records.split_off(&(to.index + 1));
                 self.purged = Some((*to, label.clone()));
             }
-            Write::Fact(fact, value) => {
+            Write::Meta(fact, value) => {
                 self.facts.insert(*fact, value.clone());
             }
         }
@@ -75,7 +75,7 @@ impl Contents {
 #[derive(Debug)]
 struct BeforeLastWrite {
     last: Option<u64>,
-    facts: BTreeMap<Fact, Bytes>,
+    facts: BTreeMap<MetaKey, Bytes>,
 }
 
 /// The state's rows and its label.
@@ -131,7 +131,7 @@ impl Platter {
         let queued = std::mem::take(&mut self.queued);
         let removes = |write: &Write| matches!(write, Write::Truncate(_) | Write::Purge(..));
         // The real log has no flush for a hint, but writes it with the next entries.
-        let is_hint = |write: &Write| matches!(write, Write::Fact(Fact::Committed, _));
+        let is_hint = |write: &Write| matches!(write, Write::Meta(MetaKey::Committed, _));
         if queued.iter().any(removes) {
             self.before_last_write = None;
         } else if !queued.iter().all(is_hint) {
@@ -300,7 +300,7 @@ impl SimDisk {
     }
 
     /// The value that a fact would have after a power cut now that takes every unflushed write.
-    pub fn kept_fact(&self, fact: Fact) -> Option<Bytes> {
+    pub fn kept_meta(&self, fact: MetaKey) -> Option<Bytes> {
         self.lock().log.facts.get(&fact).cloned()
     }
 

@@ -19,7 +19,9 @@ use turmoil::net::{TcpListener, TcpStream};
 
 use ledger::Command;
 use proto::raft;
-use replica::seams::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, State, Transport};
+use replica::interfaces::{
+    AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, State, Transport,
+};
 use replica::{Error, Inbound, PeerNode, RefusedMessage, Replica, codec};
 
 const PORT: u16 = 7000;

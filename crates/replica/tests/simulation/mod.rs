@@ -26,7 +26,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use ledger::{Memory, View};
 use merkle::LeafIndex;
-use replica::seams::State as _;
+use replica::interfaces::State as _;
 use replica::{FormerVoter, Replica, codec};
 
 use cluster::{Cluster, Fault, Place, cluster, plan};
@@ -261,7 +261,7 @@ fn a_new_leader_changes_its_members_when_it_is_told_to() {
             let expected = status.membership_index.unwrap_or_default();
             let voters = [status.ordinal, former].into();
             leader
-                .change_voters(expected, voters, FormerVoter::Follows)
+                .change_voters(expected, voters, FormerVoter::KeepAsLearner)
                 .await?;
             Ok(())
         });

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex};
 
 use replica::Role;
-use replica::seams::Fact;
+use replica::interfaces::MetaKey;
 
 use super::sim::disk::SimDisk;
 use super::sim::election;
@@ -85,7 +85,7 @@ fn depose(cluster: &mut Cluster<'_>, leader: &Place) -> (Place, Place, SimDisk) 
     loop {
         cluster.sim.step().unwrap();
         for (place, before) in &mut others {
-            if place.disk.kept_fact(Fact::Vote) == before.kept_fact(Fact::Vote) {
+            if place.disk.kept_meta(MetaKey::Vote) == before.kept_meta(MetaKey::Vote) {
                 *before = place.disk.bare();
             }
         }

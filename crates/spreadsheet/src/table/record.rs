@@ -96,7 +96,7 @@ pub(super) fn clean_cell(text: &str) -> String {
     let text = if text.is_ascii() && !text.contains('\t') {
         text.to_owned()
     } else {
-        text::name(text)
+        text::normalize_name(text)
     };
     let unquoted = text
         .strip_prefix("=\"")

@@ -133,7 +133,7 @@ fn non_blank_records(
 }
 
 fn is_same_name(one: &str, other: &str) -> bool {
-    text::name(one).eq_ignore_ascii_case(&text::name(other))
+    text::normalize_name(one).eq_ignore_ascii_case(&text::normalize_name(other))
 }
 
 /// A sheet with its name and its warnings. Equally good sheets may be parts of one list, so none of them is taken.

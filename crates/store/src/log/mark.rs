@@ -84,7 +84,7 @@ impl Mark {
     }
 
     pub(crate) fn load(file: &DurableFile) -> Result<Option<Self>, Error> {
-        let Some(text) = file.read_sealed()? else {
+        let Some(text) = file.read_checksummed()? else {
             return Ok(None);
         };
         let mark = Self::parse(&text).ok_or_else(|| {
@@ -97,7 +97,7 @@ impl Mark {
     }
 
     pub(crate) fn save(&self, file: &DurableFile) -> Result<(), Error> {
-        file.replace_sealed(&self.to_text())
+        file.replace_checksummed(&self.to_text())
     }
 
     fn to_text(&self) -> String {

@@ -110,7 +110,7 @@ pub type Callback = Box<dyn FnOnce(Result<(), Error>) + Send>;
 
 /// One group commit: what one fsync covered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Group {
+pub struct GroupCommit {
     /// Operations completed.
     pub operations: usize,
     /// Entries among them.
@@ -126,14 +126,14 @@ pub struct Group {
 /// Receives the events of a log. Called on the writer's thread, so it must not block.
 pub trait LogObserver: Send + Sync {
     /// A group was written.
-    fn group_written(&self, _group: &Group) {}
+    fn on_group_written(&self, _group: &GroupCommit) {}
 
     /// Everything below `end` is now durable. Call [`LogDb::flushed_end`] again before a decision
     /// that depends on it: a truncation lowers it at once and is not reported here.
-    fn flushed(&self, _end: u64) {}
+    fn on_flushed(&self, _end: u64) {}
 
     /// The writer has stopped after an error and will never write again: end the process.
-    fn stopped(&self, _reason: &str) {}
+    fn on_stopped(&self, _reason: &str) {}
 }
 
 impl LogObserver for () {}
@@ -339,12 +339,12 @@ impl LogDb {
     }
 
     /// Saves the mark before the next entries, so that their flush shows that all files of the log can be written.
-    pub fn test_mark(&self) {
+    pub fn request_mark_write(&self) {
         self.shared.test_requested.store(true, Ordering::Relaxed);
     }
 
     /// Why the writer stopped, if it has.
-    pub fn stopped(&self) -> Option<String> {
+    pub fn stop_reason(&self) -> Option<String> {
         self.shared.stop_reason()
     }
 

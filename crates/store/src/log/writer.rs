@@ -11,7 +11,7 @@ use rocksdb::WriteBatch;
 use super::database::LogDatabase;
 use super::queue::{AcceptedOperation, NextWrite, Operation, SharedQueue};
 use super::wal::Watermark;
-use super::{Group, LogObserver, Position, Recovery};
+use super::{GroupCommit, LogObserver, Position, Recovery};
 use crate::error::Error;
 use crate::files::DurableFile;
 use crate::log::mark::Mark;
@@ -144,13 +144,13 @@ impl Writer {
             accepted.operation.finish(Ok(()));
         }
         if flushed_end != old_end {
-            self.observer.flushed(flushed_end);
+            self.observer.on_flushed(flushed_end);
         }
-        self.observer.group_written(&written);
+        self.observer.on_group_written(&written);
         true
     }
 
-    fn write(&mut self, group: &[AcceptedOperation]) -> Result<Group, Error> {
+    fn write(&mut self, group: &[AcceptedOperation]) -> Result<GroupCommit, Error> {
         // Tests must not take the time of a disk that is slow already.
         if self.shared.test_requested.swap(false, Ordering::Relaxed)
             && self.marked_at.elapsed() >= MARK_INTERVAL
@@ -195,7 +195,7 @@ impl Writer {
         })?;
         let write_duration = start.elapsed();
         self.after_write(group, synced, is_repaired)?;
-        Ok(Group {
+        Ok(GroupCommit {
             operations: group.len(),
             entries,
             bytes,
@@ -289,7 +289,7 @@ impl Writer {
         let queued = self.shared.stop(&reason);
         // The observer is told first, so that a caller whose operation failed finds the stop
         // already reported.
-        self.observer.stopped(&reason);
+        self.observer.on_stopped(&reason);
         let mut first_error = Some(error);
         for accepted in group.into_iter().chain(queued) {
             let error = first_error
@@ -311,7 +311,7 @@ impl Drop for PanicGuard {
         if std::thread::panicking() {
             let reason = "its thread panicked";
             let queued = self.shared.stop(reason);
-            self.observer.stopped(reason);
+            self.observer.on_stopped(reason);
             for accepted in queued {
                 accepted.operation.finish(Err(Error::stopped(reason)));
             }

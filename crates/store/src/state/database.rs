@@ -190,13 +190,13 @@ impl StateDb {
         rewrite(&self.database, self.path(), &tables, REBUILD_ADVICE)
     }
 
-    /// The last value given to [`StateDb::set_erased`] for this state.
-    pub fn erased(&self) -> Result<Option<Vec<u8>>, Error> {
+    /// The last value given to [`StateDb::set_erasure_mark`] for this state.
+    pub fn erasure_mark(&self) -> Result<Option<Vec<u8>>, Error> {
         DurableFile::new(self.path().join(ERASED_FILE)).read()
     }
 
     /// Records, for every later start, what was erased from the files of this state.
-    pub fn set_erased(&self, what: &[u8]) -> Result<(), Error> {
+    pub fn set_erasure_mark(&self, what: &[u8]) -> Result<(), Error> {
         files::write_durably(&self.path().join(ERASED_FILE), what)
     }
 

@@ -230,11 +230,11 @@ fn generation_path(folder: &Path, generation: u64) -> PathBuf {
 }
 
 fn write_pointer(pointer: &DurableFile, generation: u64) -> Result<(), Error> {
-    pointer.replace_sealed(&format!("{HEADER}\ngeneration {generation}\n"))
+    pointer.replace_checksummed(&format!("{HEADER}\ngeneration {generation}\n"))
 }
 
 fn read_pointer(pointer: &DurableFile) -> Result<Option<u64>, Error> {
-    let Some(text) = pointer.read_sealed()? else {
+    let Some(text) = pointer.read_checksummed()? else {
         return Ok(None);
     };
     let generation = text

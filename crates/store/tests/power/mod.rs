@@ -32,7 +32,8 @@ use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 use store::{
-    BootId, DataDir, Entry, Error, Group, Identity, Incarnation, LogDb, LogObserver, LogOptions,
+    BootId, DataDir, Entry, Error, GroupCommit, Identity, Incarnation, LogDb, LogObserver,
+    LogOptions,
 };
 
 use disk::{Disk, Left};
@@ -63,7 +64,7 @@ fn open_with(
         incarnation: Incarnation::from_bytes([1; 16]),
     };
     if directory.identity()?.is_none() {
-        directory.adopt(&identity)?;
+        directory.write_identity(&identity)?;
     }
     let options = LogOptions {
         boot: BootId::parse(boot)?,
@@ -84,7 +85,7 @@ fn entry(index: u64) -> Entry {
 struct Noted(Mutex<Sender<()>>);
 
 impl LogObserver for Noted {
-    fn group_written(&self, group: &Group) {
+    fn on_group_written(&self, group: &GroupCommit) {
         if !group.synced {
             let noted = self.0.lock().expect("one thread at a time");
             noted.send(()).expect("the child waits");

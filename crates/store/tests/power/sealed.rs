@@ -22,7 +22,7 @@ fn write_states(folder: &Path) {
     std::fs::create_dir_all(folder).expect("folder");
     let file = DurableFile::new(folder.join("state"));
     for state in 1..=STATES {
-        file.overwrite_sealed(&text(state)).expect("overwrite");
+        file.overwrite_checksummed(&text(state)).expect("overwrite");
         std::io::stdout()
             .write_all(format!("acked {state}\n").as_bytes())
             .expect("stdout");
@@ -31,7 +31,7 @@ fn write_states(folder: &Path) {
 
 /// What is wrong with the file on this image, if anything.
 fn flaw(image: &Path, acked: u64) -> Option<String> {
-    let kept = match DurableFile::new(image.join("state")).read_sealed() {
+    let kept = match DurableFile::new(image.join("state")).read_checksummed() {
         Ok(kept) => kept,
         Err(error) => return Some(format!("damaged: {error}")),
     };

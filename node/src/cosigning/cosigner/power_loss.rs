@@ -59,8 +59,8 @@ fn crash_error() -> store::Error {
     }
 }
 
-impl SealedFile for SimulatedFile {
-    fn read_sealed(&self) -> Result<Option<String>, store::Error> {
+impl ChecksummedFile for SimulatedFile {
+    fn read_checksummed(&self) -> Result<Option<String>, store::Error> {
         let mut disk = self.0.borrow_mut();
         if disk.order == Order::WriteFirst {
             disk.durable = disk.visible.clone();
@@ -68,7 +68,7 @@ impl SealedFile for SimulatedFile {
         Ok(disk.visible.clone())
     }
 
-    fn replace_sealed(&self, text: &str) -> Result<(), store::Error> {
+    fn replace_checksummed(&self, text: &str) -> Result<(), store::Error> {
         let mut disk = self.0.borrow_mut();
         let dies_after = disk.dies_after.take();
         if dies_after == Some(Step::TempWritten) {
@@ -88,7 +88,7 @@ impl SealedFile for SimulatedFile {
         }
     }
 
-    fn remove_sealed(&self) -> Result<(), store::Error> {
+    fn remove_checksummed(&self) -> Result<(), store::Error> {
         let mut disk = self.0.borrow_mut();
         (disk.visible, disk.durable) = (None, None);
         Ok(())
@@ -139,7 +139,7 @@ fn contradicts_itself(seed: u64, order: Order) -> bool {
         };
         let now = UnixSeconds::new(1_000);
         let own = |size| Ok(Some(root(size)));
-        let answer = node.consider(
+        let answer = node.sign_if_allowed(
             tree,
             size.max(TreeSize::new(8)),
             own,
@@ -148,7 +148,7 @@ fn contradicts_itself(seed: u64, order: Order) -> bool {
         );
         let mut sent = Vec::new();
         let crashed = match answer {
-            Ok(Answer::Signed(_)) => {
+            Ok(SignOutcome::Signed(_)) => {
                 sent.push((tree.size, tree.root));
                 false
             }

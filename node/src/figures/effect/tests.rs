@@ -91,7 +91,7 @@ impl PreviewedNight {
         let preview = self.effect(leaf);
         let note = self
             .fixture
-            .sign(leaf, &[Person::Of(role, 1), Person::Of(role, 2)]);
+            .sign(leaf, &[Person::Staff(role, 1), Person::Staff(role, 2)]);
         let command = Command::note(UnixMillis::new(2), note.bytes());
         let (outcome, changes) = ledger::apply(&self.state, &command).unwrap();
         assert!(matches!(outcome, Outcome::Recorded { .. }), "{outcome:?}");
@@ -224,7 +224,7 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
         panic!("no report");
     };
     rival.header = night.fixture.header("rival");
-    let chair = Person::For(report.unit, caucus::Slot::A);
+    let chair = Person::Unit(report.unit, caucus::Slot::A);
     let note = night.fixture.sign(&Leaf::Submission(rival), &[chair]);
     let command = Command::note(UnixMillis::new(2), note.bytes());
     let (_, changes) = ledger::apply(&night.state, &command).unwrap();
@@ -495,7 +495,7 @@ impl PreviewedNight {
             panic!("no report");
         };
         rival.header = self.fixture.header("rival");
-        let chair = Person::For(report.unit.clone(), caucus::Slot::A);
+        let chair = Person::Unit(report.unit.clone(), caucus::Slot::A);
         let note = self.fixture.sign(&Leaf::Submission(rival), &[chair]);
         let command = Command::note(UnixMillis::new(2), note.bytes());
         let (_, changes) = ledger::apply(&self.state, &command).unwrap();

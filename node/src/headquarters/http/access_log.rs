@@ -57,8 +57,8 @@ fn event_of(command: &Command, answer: &Answer) -> Option<DeskAccess> {
         command,
         Command::SignIn { .. }
             | Command::ProvenSignIn { .. }
-            | Command::ProvenTouch { .. }
-            | Command::Vouched { .. }
+            | Command::SecurityKeySignIn { .. }
+            | Command::VouchedSignIn { .. }
     );
     match (answer, command.session_act().map(|(_, act)| act)) {
         (Answer::Refused(Refusal::Malformed { .. }), _) => None,
@@ -79,7 +79,7 @@ fn card_number<T: Tables>(
     if let Command::SignIn { card, .. } = command {
         return holder(None, card);
     }
-    if let Command::Vouched { person, .. } = command {
+    if let Command::VouchedSignIn { person, .. } = command {
         return Ok(Some(*person));
     }
     match (NewSession::of(command), command.session_act()) {

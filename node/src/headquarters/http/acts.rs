@@ -86,7 +86,7 @@ pub(crate) async fn act(
     };
     let (mut command, session) = to_command(&core, &challenges, request, session(&headers)).await?;
     let caller = Caller::from_extensions(&extensions);
-    if let Command::Knock { source, .. } = &mut command {
+    if let Command::AskAdmission { source, .. } = &mut command {
         // The state limits how many waiting desks one source can have.
         *source = Some(SecretHash::of_source(&caller.source.to_string()));
     }
@@ -213,7 +213,7 @@ async fn to_command(
             key,
         } => {
             let hash = new_session(&session)?;
-            let command = Command::Knock {
+            let command = Command::AskAdmission {
                 session: hash.clone(),
                 station,
                 name,
@@ -268,7 +268,7 @@ fn security_key_sign_in(
     station: String,
 ) -> CommandWithSession {
     let hash = Some(session.clone());
-    let command = Command::Vouched {
+    let command = Command::VouchedSignIn {
         person,
         session,
         station,

@@ -18,7 +18,7 @@ pub(crate) async fn chairs(
     State(waiting): State<Arc<WaitingCache>>,
     DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
-    if !person.ok_or(Refusal::SignedOut)?.role.calls_people() {
+    if !person.ok_or(Refusal::SignedOut)?.role.may_call_chairs() {
         return Err(Refusal::NotYours.into());
     }
     let chairs = waiting.chairs(&core).await?;

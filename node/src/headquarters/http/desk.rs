@@ -80,7 +80,7 @@ pub(super) async fn desk_response(
             mailbox_silent_seconds: waiting_work.mailbox_idle_seconds,
             made: new_item,
             forgotten: erase::last_erasure(core, &work)?,
-            still_open: work.still_open()?,
+            still_open: work.deletion_blocker()?,
             ..Desk::default()
         };
         match caller_kind {
@@ -94,20 +94,20 @@ pub(super) async fn desk_response(
         if let Some((person, session)) = signed_in {
             if work.key_status(&desk.election, person.number)? != KeyStatus::Revoked {
                 desk.item = work.item_of(person.number)?;
-                desk.given = work.given_to(person.number)?;
+                desk.given = work.reserved_item(person.number)?;
             }
             if person.role == Role::Supervisor {
                 desk.stations = work.stations()?;
-                desk.doors = work.doors()?;
+                desk.doors = work.admission_requests()?;
             }
             if person.role.works_on(Queue::Review) {
-                (desk.uncounted, desk.disputed) = (uncounted_names(&view)?, work.disputed()?);
+                (desk.uncounted, desk.disputed) = (uncounted_names(&view)?, work.disputed_names()?);
             }
             if person.role == Role::Publisher {
                 desk.proposals = work.proposals()?;
             }
             desk.version = work.version()?;
-            let decision = work.decision(person.sent)?;
+            let decision = work.decision_view(person.queue_change)?;
             desk.me = Some(own_profile(&view, person, decision, session)?);
         } else {
             // The names of the people who work here are shown only to signed-in people.
@@ -131,7 +131,7 @@ fn pending_offers<T: Tables>(
     let mut offers = Vec::new();
     let people = work.people()?.into_iter();
     for person in people.filter(|person| !person.dismissed) {
-        let admission = work.decision(person.admission)?;
+        let admission = work.decision_view(person.admission)?;
         let waiting = person.keys.into_iter();
         let waiting = waiting.filter(|vkey| !active_keys.contains(vkey));
         offers.extend(waiting.map(|vkey| Offer {

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use axum::extract::State;
 use axum::response::Response;
-use headquarters::{Headquarters, Machines, Pace, Refusal, Role, Room};
+use headquarters::{Headquarters, NodeCounts, Overview, Pace, Refusal, Role};
 use ledger::View;
 
 use super::desk_user::DeskUser;
@@ -37,11 +37,11 @@ pub(crate) async fn room(
         let pace = Pace {
             reported: progress.reported,
             expected: progress.total,
-            came: recent_count,
+            recent_reports: recent_count,
             within: Duration::from_secs(seconds),
             quiet: quiet_seconds.map(Duration::from_secs),
         };
-        Ok(Room {
+        Ok(Overview {
             items: work.open_items()?,
             forecast: work.forecast(pace)?,
             machines: node_counts(core),
@@ -64,17 +64,17 @@ pub(crate) async fn reviews(
     Ok(response::json(&reading.await?))
 }
 
-pub(crate) fn node_counts(core: &Core) -> Machines {
+pub(crate) fn node_counts(core: &Core) -> NodeCounts {
     let status = core.replica.status();
     let voters = &status.members.voters;
     let now = core.uptime();
     // `has_leader` locks the same observations, so it is called later.
-    let answer = core
+    let responding = core
         .observations()
         .count_present(voters, status.ordinal, now);
-    Machines {
+    NodeCounts {
         nodes: voters.len(),
-        answer,
-        record: core.has_leader(),
+        responding,
+        is_recording: core.has_leader(),
     }
 }

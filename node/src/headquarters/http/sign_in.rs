@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use headquarters::{
     Command, NewSession, Person, PersonNumber, Refusal, Role, SecretHash, SignInWith, Touch,
-    is_trivial, parse_signed_text,
+    is_trivial_pin, parse_signed_text,
 };
 use note::SignedNote;
 use receipt::VoucherCode;
@@ -48,7 +48,10 @@ pub(super) async fn with_card(
 /// The command for a security key, and the session that it starts.
 pub(super) fn with_security_key(text: String, touch: Touch) -> Result<CommandWithSession, Problem> {
     let sign_in = parse_signed_text::<NewSession>(&text).ok_or(Refusal::BadSignature)?;
-    Ok((Command::ProvenTouch { text, touch }, Some(sign_in.session)))
+    Ok((
+        Command::SecurityKeySignIn { text, touch },
+        Some(sign_in.session),
+    ))
 }
 
 /// Whether a registrar has listed a card with this key. If not, this node first catches up with the cluster.
@@ -103,7 +106,7 @@ pub(super) async fn is_trivial_first_pin(
     let card = SecretHash::of_card(&code.to_string());
     let person = card_holder(core, None, &card).await?;
     Ok(person.is_some_and(|person| {
-        person.role != Role::Mailbox && !person.has_pin() && is_trivial(pin, person.number)
+        person.role != Role::Mailbox && !person.has_pin() && is_trivial_pin(pin, person.number)
     }))
 }
 

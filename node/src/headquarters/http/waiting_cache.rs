@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use headquarters::readiness::Headcount;
-use headquarters::{CallProgress, ChairsBoard, Messages};
+use headquarters::{CallProgress, ChairsOverview, Messages};
 
 use crate::figures::response_cache::ResponseCache;
 use crate::headquarters::work::{self, WaitingWork};
@@ -29,7 +29,7 @@ pub(crate) struct WaitingCache {
     waiting_work: ResponseCache<(), WaitingWork>,
     calls: ResponseCache<(), BTreeMap<String, CallProgress>>,
     messages: ResponseCache<(), Messages>,
-    chairs: ResponseCache<(), ChairsBoard>,
+    chairs: ResponseCache<(), ChairsOverview>,
     headcount: ResponseCache<(), Headcount>,
 }
 
@@ -67,11 +67,11 @@ impl WaitingCache {
     }
 
     /// Every precinct with its chair.
-    pub(super) async fn chairs(&self, core: &Arc<Core>) -> Result<Arc<ChairsBoard>, ReadError> {
+    pub(super) async fn chairs(&self, core: &Arc<Core>) -> Result<Arc<ChairsOverview>, ReadError> {
         let read = work::read(core, |work| {
-            Ok(ChairsBoard {
+            Ok(ChairsOverview {
                 chairs: work.chairs()?,
-                messages: work.sent_to_many()?,
+                messages: work.broadcasts()?,
             })
         });
         self.chairs.get_fresh(QUEUES_MAX_AGE, read).await

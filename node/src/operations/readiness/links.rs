@@ -9,12 +9,12 @@ use super::Verdict;
 pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Verdict {
     let own_id = status.ordinal;
     let voters = status.members.voters.iter().copied();
-    let broken: Vec<u64> = voters.filter(|it| !links.is_whole(own_id, *it)).collect();
+    let broken: Vec<u64> = voters.filter(|it| !links.is_linked(own_id, *it)).collect();
     if links.is_cut_off(own_id) {
         let why = describe_failures(links, status, &broken);
         // A leader that takes no calls leads on if no other node can, and it still records its own callers' reports.
         let is_recording = status.role == Role::Leader
-            && links.calls_majority(own_id)
+            && links.reaches_majority(own_id)
             && !links.is_ignored(own_id);
         return if is_recording {
             let why = format!("it records only the reports that reach it directly: {why}");
@@ -50,8 +50,8 @@ fn describe_failures(links: &LinkMap, status: &ReplicaStatus, peers: &[u64]) -> 
     };
     let name = names(&[own_id], &|_| true);
     let name = if name.is_empty() { "this node" } else { &name };
-    let outgoing = names(peers, &|node| links.fails(own_id, node));
-    let incoming = names(peers, &|node| links.fails(node, own_id));
+    let outgoing = names(peers, &|node| links.probes_fail(own_id, node));
+    let incoming = names(peers, &|node| links.probes_fail(node, own_id));
     match (outgoing.is_empty(), incoming.is_empty()) {
         (false, true) => format!("messages from {name} to {outgoing} fail"),
         (true, _) => format!("messages from {incoming} to {name} fail"),

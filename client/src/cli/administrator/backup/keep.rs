@@ -62,7 +62,7 @@ impl KeepBackups {
         let save = async || self.save_once(output, &mut saved_names).await;
         let stats = SharedStats::default();
         let (sender, is_lost) = watch::channel(false);
-        if let Some(pin) = trust::pin(&self.remote.trust)? {
+        if let Some(pin) = trust::expected_fingerprint(&self.remote.trust)? {
             let memory = LogMonitor::new(self.to.clone(), self.remote.network.connect()?, pin);
             tokio::spawn(
                 memory.watch(move |comparison| _ = sender.send_replace(comparison.differs())),

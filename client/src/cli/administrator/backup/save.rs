@@ -53,7 +53,7 @@ impl SaveBackup {
         // Asked first, so that reports that arrive meanwhile do not count as lacking.
         let recorded = recorded_leaves(&self.remote).await?;
         let (inventory, _) = save(output, &self.out, &self.remote, &self.reader).await?;
-        if self.reader.reads_secrets(&self.remote.network).await {
+        if self.reader.reads_embargoed(&self.remote.network).await {
             warn(
                 "the backup has all figures, and they are under embargo: give it only to people who may read them",
             );
@@ -108,12 +108,12 @@ pub(super) async fn save(
         return Err(save_failure(&WriteError::Exists(out.to_owned())));
     }
     let temporary = source::temporary_folder()?;
-    let pin = source::pin(&remote.trust, temporary.path())?;
+    let pin = source::expected_fingerprint(&remote.trust, temporary.path())?;
     let sources = source::sources(output, &[], &remote.network, reader)?;
-    let (_, election) = source::bundle(&sources, pin, ActivationProof::ByReceipt).await?;
+    let (_, election) = source::fetch_bundle(&sources, pin, ActivationProof::ByReceipt).await?;
     let sources = longest_first(sources, &election).await;
     let (log_copy, _) =
-        archive::fill(temporary.path(), &sources, pin, ActivationProof::ByReceipt).await?;
+        archive::download_log(temporary.path(), &sources, pin, ActivationProof::ByReceipt).await?;
     // The bundle was fetched again with the leaves, so it has every manifest version among them.
     let (_, election) = auditor::log::packed::open(log_copy.folder(), Some(pin))
         .or_fail(Exit::Invalid, "the log is not valid")?;

@@ -57,7 +57,7 @@ impl FreezeBuild {
             if !self.yes && !output.ask("Freeze anyway?")? {
                 let what = format!("nothing was frozen, because {names} does not respond");
                 let advice = "start it first, or repeat the command with --yes";
-                return Err(output.declined(what, advice));
+                return Err(output.declined_failure(what, advice));
             }
         }
         print_result(output, &controls.freeze().await?)

@@ -32,7 +32,7 @@ impl MajorityGuard {
         ids: &[String],
     ) -> Outcome<()> {
         let poll = async || {
-            let Some(voters) = Voters::of(&View::tested(connections).await) else {
+            let Some(voters) = Voters::of(&View::fetch_tested(connections).await) else {
                 return Err(None);
             };
             let mut targets = if ids.is_empty() { &voters.healthy } else { ids }.iter();
@@ -68,7 +68,7 @@ pub(super) async fn undo_drain_if_unsafe(
     controls: &Controls<'_>,
     id: &str,
 ) -> Outcome<()> {
-    let poll = async || match Voters::of(&View::tested(controls.connections).await) {
+    let poll = async || match Voters::of(&View::fetch_tested(controls.connections).await) {
         Some(voters) if voters.are_majority() => Ok(()),
         voters => Err(voters),
     };

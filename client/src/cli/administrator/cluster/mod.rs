@@ -20,7 +20,7 @@ use serde_json::json;
 use self::members::{NodeOrder, Order, OrderOptions};
 use super::admin_key::AdminKeyFlag;
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::trust::PinSource;
+use crate::cli::shared::trust::FingerprintSource;
 use crate::cli::shared::{Failure, Outcome, Output, Progress, trust};
 
 /// Start a cluster and manage its nodes.
@@ -124,7 +124,7 @@ impl InitCluster {
     async fn run(self, output: Output) -> Outcome {
         self.remote.trust.warn_if_short(output);
         let opened = trust::open_folder(&self.remote.trust)?;
-        if opened.pinned == PinSource::FromBundle {
+        if opened.fingerprint_source == FingerprintSource::FromBundle {
             return Err(Failure::usage("a fingerprint is needed to start a cluster")
                 .why("without it nothing proves that this is the right bundle")
                 .advise("give --fingerprint CODE as published, or set TALLY_FINGERPRINT"));

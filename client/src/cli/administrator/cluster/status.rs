@@ -76,7 +76,7 @@ struct MemberRow {
 impl ClusterStatus {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let view = View::tested(&connections).await;
+        let view = View::fetch_tested(&connections).await;
         let summary = ClusterSummary::new(&view);
         output.result("tally.cluster-status/v1", &summary, || summary.text())?;
         Ok(health_exit(summary.is_healthy, &view))

@@ -13,9 +13,9 @@ use super::parse_node_id;
 use super::settings::{SLOWEST_ROUND_TRIP_MS, Settings, WitnessAddress};
 use crate::cli::administrator::etc_folder::EtcFolder;
 use crate::cli::shared::args::Trust;
-use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::Passphrases;
+use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{Failure, Outcome, trust};
 
 /// Set up this machine for a node: its folder below /etc/tally, with settings, keys and certificates.
@@ -67,7 +67,7 @@ pub(crate) struct InstallNode {
     #[arg(long = "witness", value_name = "ID=URL", value_parser = WitnessAddress::parse)]
     witnesses: Vec<WitnessAddress>,
     #[command(flatten)]
-    calendar: Calendar,
+    zone_flag: ZoneFlag,
     /// Another root folder, such as that of a disk image.
     #[arg(long, value_name = "DIR", default_value = "/")]
     root: PathBuf,
@@ -111,7 +111,7 @@ impl InstallNode {
             has_passphrase: passphrase.is_some(),
             proxies: &self.proxies,
             witnesses: &self.witnesses,
-            calendar: self.calendar.day_and_zone(manifest.opens),
+            calendar: self.zone_flag.day_and_zone(manifest.opens),
         };
         let mut files = credentials.into_files();
         files.push(("node.toml", settings.text().into_bytes()));
@@ -119,7 +119,7 @@ impl InstallNode {
         let folder = etc.add_folder(self.id.as_str(), &files)?;
 
         let fingerprint = receipt::Fingerprint::of(*election.genesis()).to_string();
-        if opened.pinned == trust::PinSource::FromBundle {
+        if opened.fingerprint_source == trust::FingerprintSource::FromBundle {
             output::warn(&format!(
                 "compare the fingerprint with the published one: {fingerprint}"
             ));

@@ -57,7 +57,7 @@ impl InstallService {
         let env_file = format!("{name}.env");
         etc.require_absent(&env_file)?;
         let ca = self.remote.network.ca_file()?;
-        let fingerprint = trust::pin(&self.remote.trust)?.ok_or_else(|| {
+        let fingerprint = trust::expected_fingerprint(&self.remote.trust)?.ok_or_else(|| {
             Failure::usage("no fingerprint was given")
                 .advise("give --fingerprint CODE, as it was published, or --bundle DIR")
         })?;

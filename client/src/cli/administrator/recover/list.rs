@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use auditor::log::folder::CHECKPOINT;
 use clap::Args;
 use client_core::text_repair::as_written;
-use client_core::verified;
+use client_core::verify_receipt;
 use merkle::leaf_hash;
 use note::{SignedCheckpoint, SignedNote};
 use receipt::{Election, Leaf, Receipt, ShortCode, UnverifiedReceipt};
@@ -349,7 +349,7 @@ pub(super) fn read_receipts(
         for file in receipt_files {
             let parsed = UnverifiedReceipt::parse(&as_written(&files::read(&file)?))
                 .map_err(|error| error.to_string())
-                .and_then(|receipt| verified(&receipt, election));
+                .and_then(|receipt| verify_receipt(&receipt, election));
             match parsed {
                 Ok(receipt) => {
                     receipts.insert((receipt.index(), receipt.leaf_hash()), receipt);

@@ -18,7 +18,7 @@ use serde::Serialize;
 
 use super::blocking_acts;
 use super::lost_notes::{LostNote, NoteSources, is_canary};
-use crate::cli::shared::args::{Patience, Remote};
+use crate::cli::shared::args::{Remote, RetryFlag};
 use crate::cli::shared::{
     Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, effect, files, trust,
 };
@@ -47,7 +47,7 @@ pub(crate) struct ResendLost {
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
     #[command(flatten)]
-    patience: Patience,
+    retry: RetryFlag,
     #[command(flatten)]
     remote: Remote,
     #[command(flatten)]
@@ -67,7 +67,7 @@ impl ResendLost {
         let known = (log.as_deref().unwrap_or_default(), copy_size);
         let notes = self.sources.notes(&opened, known, output)?;
         let client = Client::new(connections, Arc::clone(&opened.election))
-            .with_schedule(self.patience.schedule());
+            .with_schedule(self.retry.schedule());
         let refilled = send(&client, &notes, log.as_deref(), &self.out).await?;
         output.result("tally.refilled/v1", &refilled, || refilled.text())?;
         Ok(refilled.exit())

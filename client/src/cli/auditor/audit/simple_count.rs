@@ -4,7 +4,7 @@ use std::path::Path;
 
 use caucus::{Basis, Finding, Results, Severity, Standing, UnitId, findings};
 use client_core::disk::folder_of;
-use release::{Equivalents, NightCount, State, has_vote_files, is_vote_file};
+use release::{CountState, Equivalents, NightCount, has_vote_files, is_vote_file};
 use serde_json::{Value, json};
 
 use super::super::results::contest_totals;
@@ -44,14 +44,14 @@ pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Out
 
 struct CountAudit<'c> {
     count: &'c NightCount,
-    state: &'c State,
+    state: &'c CountState,
     results: Results,
     /// The findings, errors first.
     findings: Vec<(&'c UnitId, Finding)>,
 }
 
 impl<'c> CountAudit<'c> {
-    fn new(count: &'c NightCount, state: &'c State) -> Outcome<Self> {
+    fn new(count: &'c NightCount, state: &'c CountState) -> Outcome<Self> {
         let NightCount { rules, roster, .. } = count;
         let sheets = state.sheets.iter();
         let sheets = sheets.filter_map(|(unit, sheet)| Some((roster.unit(unit)?, sheet)));

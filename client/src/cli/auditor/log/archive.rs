@@ -44,14 +44,14 @@ pub(crate) struct Archive {
 
 impl Archive {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        let fingerprint = source::pin(&self.remote.trust, &self.folder)?;
+        let fingerprint = source::expected_fingerprint(&self.remote.trust, &self.folder)?;
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
-        let is_secret = self.reader.reads_secrets(&self.remote.network).await;
+        let is_secret = self.reader.reads_embargoed(&self.remote.network).await;
         if is_secret {
             files::restrict_folder(&self.folder)?;
         }
-        let (archive, old_size) = fill(
+        let (archive, old_size) = download_log(
             &self.folder,
             &sources,
             fingerprint,
@@ -96,14 +96,14 @@ impl Archive {
 }
 
 /// Continues the folder from the first source that responds. Also returns how many leaves it had before.
-pub(in crate::cli) async fn fill(
+pub(in crate::cli) async fn download_log(
     path: &Path,
     sources: &[Source],
     fingerprint: receipt::Fingerprint,
     proof: ActivationProof,
 ) -> Outcome<(LogArchive, u64)> {
     let folder = Folder::at(path);
-    let (bundle, election) = source::bundle(sources, fingerprint, proof).await?;
+    let (bundle, election) = source::fetch_bundle(sources, fingerprint, proof).await?;
     let mut archive = LogArchive::open(folder.clone())
         .or_fail(Exit::Invalid, format!("`{}` is damaged", path.display()))
         .advise("archive into an empty folder")?;

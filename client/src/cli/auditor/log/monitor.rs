@@ -63,12 +63,12 @@ pub(crate) struct Monitor {
 
 impl Monitor {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        let fingerprint = source::pin(&self.remote.trust, &self.folder)?;
+        let fingerprint = source::expected_fingerprint(&self.remote.trust, &self.folder)?;
         let sources = source::sources(output, &self.from, &self.remote.network, &self.reader)?;
         let witnesses = source::web_servers(&self.witness, &self.remote.network)?;
         let (bundle, election) =
-            source::bundle(&sources, fingerprint, source::ActivationProof::ByReceipt).await?;
-        if self.reader.reads_secrets(&self.remote.network).await {
+            source::fetch_bundle(&sources, fingerprint, source::ActivationProof::ByReceipt).await?;
+        if self.reader.reads_embargoed(&self.remote.network).await {
             files::restrict_folder(&self.folder)?;
         }
         let archive =

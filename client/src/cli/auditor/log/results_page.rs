@@ -137,7 +137,7 @@ fn write_documents<T: Tables>(
     if let Some(weights) = Worth::read(view)? {
         for unit in weights.roster.units() {
             let name = format!("precinct/{}", unit.id);
-            documents.write_json(&name, &Precinct::with_worth(view, &weights, &unit.id)?)?;
+            documents.write_json(&name, &Precinct::read_with_worth(view, &weights, &unit.id)?)?;
         }
     }
     write_codes(documents, view)?;

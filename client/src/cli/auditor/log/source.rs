@@ -49,8 +49,8 @@ pub(super) fn web_servers(addresses: &[String], network: &Network) -> Outcome<Ve
 
 /// The fingerprint to check a bundle against: the given one, else that of the bundle in `--bundle`, else that of the
 /// archive's bundle.
-pub(in crate::cli) fn pin(trust: &Trust, archive: &Path) -> Outcome<Fingerprint> {
-    if let Some(fingerprint) = trust::pin(trust)? {
+pub(in crate::cli) fn expected_fingerprint(trust: &Trust, archive: &Path) -> Outcome<Fingerprint> {
+    if let Some(fingerprint) = trust::expected_fingerprint(trust)? {
         return Ok(fingerprint);
     }
     let bundle_folder = Folder::at(archive).bundle();
@@ -74,7 +74,7 @@ pub(in crate::cli) enum ActivationProof {
 }
 
 /// The first bundle from these sources that is valid for the fingerprint.
-pub(in crate::cli) async fn bundle(
+pub(in crate::cli) async fn fetch_bundle(
     sources: &[Source],
     fingerprint: Fingerprint,
     proof: ActivationProof,

@@ -73,10 +73,10 @@ impl LogSource {
             return read(Path::new(folder), trust);
         }
         let temporary = source::temporary_folder()?;
-        let fingerprint = source::pin(trust, temporary.path())?;
+        let fingerprint = source::expected_fingerprint(trust, temporary.path())?;
         let addresses: Vec<String> = self.from.iter().cloned().collect();
         let sources = source::sources(output, &addresses, &self.remote.network, &self.reader)?;
-        archive::fill(
+        archive::download_log(
             temporary.path(),
             &sources,
             fingerprint,
@@ -216,7 +216,7 @@ pub(in crate::cli) fn verify_folder(path: &Path, trust: &Trust) -> Outcome<Verif
 /// given bundle then only says which election is expected.
 pub(in crate::cli) fn election_of(folder: &Folder, trust: &Trust) -> Outcome<(Bundle, Election)> {
     let opened = if folder.bundle().is_dir() || trust.bundle.is_none() {
-        packed::open(folder, trust::pin(trust)?)
+        packed::open(folder, trust::expected_fingerprint(trust)?)
     } else {
         let saved = trust::open_folder(trust)?;
         let fingerprint = Fingerprint::of(*saved.election.genesis());

@@ -20,7 +20,7 @@ pub(super) fn pages(guide: &GuideFacts) -> [Sheet; 2] {
 fn english(guide: &GuideFacts) -> Sheet {
     Sheet {
         title: "How to report the results of your precinct".to_owned(),
-        facts: facts([
+        details: facts([
             ("Election", &guide.election),
             ("Page", &guide.report_url),
             ("Headquarters", &guide.telephone),
@@ -74,7 +74,7 @@ fn english(guide: &GuideFacts) -> Sheet {
 fn spanish(guide: &GuideFacts) -> Sheet {
     Sheet {
         title: "Cómo reportar los resultados de su precinto".to_owned(),
-        facts: facts([
+        details: facts([
             ("Elección", &guide.election),
             ("Página", &guide.report_url),
             ("Sede", &guide.telephone),

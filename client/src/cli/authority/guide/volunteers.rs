@@ -21,7 +21,7 @@ fn english(guide: &GuideFacts) -> Sheet {
         format!("Give no figures to reporters. Tell them: “The results are at {results}.”");
     Sheet {
         title: "How to take reports at headquarters".to_owned(),
-        facts: facts([
+        details: facts([
             ("Election", &guide.election),
             ("Page", &guide.desk_url),
             ("Chairs call", &guide.telephone),
@@ -80,7 +80,7 @@ fn spanish(guide: &GuideFacts) -> Sheet {
         format!("No dé cifras a periodistas. Dígales: «Los resultados están en {results}.»");
     Sheet {
         title: "Cómo recibir reportes en la sede".to_owned(),
-        facts: facts([
+        details: facts([
             ("Elección", &guide.election),
             ("Página", &guide.desk_url),
             ("Los presidentes llaman al", &guide.telephone),

@@ -1,7 +1,7 @@
 //! Applies the options about the sheet to the rules of a rehearsal. Its precincts and their sheets stay.
 
 use caucus::{Roster, Rules};
-use lists::candidates::{CandidateList, rules_of_contests, rules_of_count};
+use lists::candidates::{CandidateList, rules_of_contests, rules_of_one_contest};
 use lists::contest_file::ContestFile;
 use lists::import::{Ballot, Contest, DelegateSettings, Night, Sheets, Winning};
 
@@ -79,7 +79,7 @@ impl ImportOptions {
             needs: new.needs.or(old.needs),
             ..if keeps_seats { old } else { new }
         };
-        let rules = rules_of_count(night, &names, ballot, winning, warn)?;
+        let rules = rules_of_one_contest(night, &names, ballot, winning, warn)?;
         Ok((rules, vec![self.delegates.flag_values().or(delegates)]))
     }
 

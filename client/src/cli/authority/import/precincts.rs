@@ -7,11 +7,11 @@ use clap::Args;
 use lists::contest_file::{ContestFile, ContestsAndSheets};
 use lists::file_kind::ExpectedFileKind;
 use lists::import::{Choice, JoinRows, Night, Reading};
-use lists::precinct_file::{PrecinctFile, warn_of_ids};
+use lists::precinct_file::{PrecinctFile, warn_of_id_changes};
 
 use super::questions;
 use super::result::{ROSTER_FILE, RULES_FILE};
-use crate::cli::shared::{Outcome, Output, guessed_columns, names, warn, wrong_file};
+use crate::cli::shared::{Outcome, Output, guessed_columns, input_files, names, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct PrecinctOptions {
@@ -43,7 +43,7 @@ impl PrecinctOptions {
         let old_roster = self.keep_ids.as_deref().map(earlier_roster).transpose()?;
         let selection = (self.sheet.as_deref(), self.columns.as_slice());
         let list = PrecinctFile::open(file, selection, night, contests, warn)?;
-        let guess = list.guess();
+        let guess = list.guessed_columns();
         if yes || output.can_ask() {
             guessed_columns::show(&guess, output);
         }
@@ -57,7 +57,7 @@ impl PrecinctOptions {
                 client_core::shell::path(file)
             ));
         }
-        warn_of_ids(old_roster.as_ref(), &roster, &reading.list.precincts, warn);
+        warn_of_id_changes(old_roster.as_ref(), &roster, &reading.list.precincts, warn);
         if !yes {
             guessed_columns::confirm(&guess, output)?;
         }
@@ -72,7 +72,7 @@ impl PrecinctOptions {
             } else {
                 path.with_file_name(RULES_FILE)
             };
-            wrong_file::rules(&rules).is_ok_and(|rules| rules.embargo().is_some())
+            input_files::read_rules(&rules).is_ok_and(|rules| rules.embargo().is_some())
         })
     }
 }
@@ -86,8 +86,8 @@ fn parse_join_rows(text: &str) -> Result<JoinRows, &'static str> {
 
 fn earlier_roster(path: &Path) -> Outcome<Roster> {
     if path.is_dir() {
-        wrong_file::roster(&path.join(ROSTER_FILE))
+        input_files::read_roster(&path.join(ROSTER_FILE))
     } else {
-        wrong_file::roster(path)
+        input_files::read_roster(path)
     }
 }

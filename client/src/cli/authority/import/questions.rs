@@ -91,9 +91,9 @@ pub(super) fn ask_candidates(output: Output) -> Outcome<Vec<String>> {
 
 /// Reads a title.
 pub(super) fn parse_title(text: &str) -> Result<String, String> {
-    let title =
-        caucus::parse_name(&text::name(text)).ok_or("write 1 to 120 letters on one line")?;
-    names::print_fault(&title).map_or(Ok(title), Err)
+    let title = caucus::parse_name(&text::normalize_name(text))
+        .ok_or("write 1 to 120 letters on one line")?;
+    names::card_name_fault(&title).map_or(Ok(title), Err)
 }
 
 /// Asks for the title, and offers the usual one.
@@ -107,7 +107,7 @@ pub(super) fn ask_title(output: Output, default: &str) -> Outcome<String> {
         .validate_with(|input: &String| parse_title(input).map(drop))
         .interact_text()
         .or_fail(Exit::Interrupted, NO_ANSWER)?;
-    Ok(text::name(&title))
+    Ok(text::normalize_name(&title))
 }
 
 /// Shows what chairs will fill in, and how each contest is won. One list of candidates is shown only if `is_verbose`.
@@ -144,8 +144,8 @@ fn show_contests(output: Output, rules: &Rules) {
     lines.extend((!room.is_empty()).then(|| room.join("; ")));
     lines.extend(rules.parts().filter_map(|contest_rules| {
         let groups = contest_rules.groups().iter().map(|it| it.name.as_str());
-        let own_numbers = contest_rules.own_numbers().iter();
-        let names = groups.chain(own_numbers.map(|it| it.name.as_str()));
+        let each_columns = contest_rules.each_columns().iter();
+        let names = groups.chain(each_columns.map(|it| it.name.as_str()));
         let names = names.collect::<Vec<_>>().join("; ");
         Some(format!("{}: {names}", contest_rules.contest()?.name))
     }));

@@ -78,7 +78,7 @@ impl ImportResult {
             .with("counties", counties.len())
             .with("groups", groups.collect::<Vec<_>>());
         let facts = with_contests(facts, &self.rules, &self.roster)
-            .with_any("lines_left_out", left_out)
+            .with_nonempty("lines_left_out", left_out)
             .with("roster", folder.join(ROSTER_FILE))
             .with("rules", folder.join(RULES_FILE))
             .with("staff", folder.join(STAFF_FILE));

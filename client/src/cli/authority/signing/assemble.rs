@@ -126,7 +126,7 @@ impl Assemble {
         let facts = Facts::default()
             .with("version", manifest.version)
             .with("text_hash", b64::encode_hash(&hash))
-            .with_any("fingerprint", fingerprint)
+            .with_nonempty("fingerprint", fingerprint)
             .with("note", out)
             .with("signers", signer_names(&note))
             .with("missing", missing);

@@ -81,7 +81,7 @@ fn with_terms(facts: Facts, rules: &Rules, roster: &Roster) -> Facts {
         "none, and it cannot be added later: anybody can read each report at once";
     let embargo = embargo::in_words(rules);
     facts
-        .with_any("how_won", winning_rules(rules, roster))
+        .with_nonempty("how_won", winning_rules(rules, roster))
         .with("embargo", embargo.as_deref().unwrap_or(NO_EMBARGO))
         .with("safeguards", safeguards::in_words(rules))
 }

@@ -102,7 +102,7 @@ impl SignManifest {
         }
         if !self.yes && !output.ask("Sign this?")? {
             let advice = "repeat the command with --yes to sign without a question";
-            return Err(output.declined("the manifest was not signed", advice));
+            return Err(output.declined_failure("the manifest was not signed", advice));
         }
         let mut signatures = input.signatures;
         signatures.push(key.open(output)?.sign(&input.text));

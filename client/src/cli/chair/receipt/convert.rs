@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use client_core::form::{self, Handed};
-use client_core::verified;
+use client_core::verify_receipt;
 use receipt::UnverifiedReceipt;
 
 use crate::cli::shared::args::Trust;
@@ -52,7 +52,7 @@ impl Convert {
             TargetForm::Json => {
                 let opened = trust::open_folder(&self.trust)?;
                 trust::require_known_kind(&receipt, &opened.election)?;
-                let valid = verified(&receipt, &opened.election).map_err(|why| {
+                let valid = verify_receipt(&receipt, &opened.election).map_err(|why| {
                     let what = "the receipt is not valid, so it has no level";
                     Failure::invalid(what).why(why)
                 })?;

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 use client_core::connection::Connections;
 use client_core::disk::{Directory, folder_of, write_durably};
-use client_core::verified;
+use client_core::verify_receipt;
 use merkle::LeafIndex;
 use proto::v1;
 use receipt::{Election, Receipt, ReceiptLevel, ShortCode};
@@ -151,7 +151,7 @@ impl Fetch {
             }
         };
         trust::require_known_kind(&unverified, &opened.election)?;
-        let receipt = verified(&unverified, &opened.election)
+        let receipt = verify_receipt(&unverified, &opened.election)
             .map_err(|why| Failure::invalid("a node sent a receipt that is not valid").why(why))?;
         if !is_receipt_of(&leaf, &receipt) {
             return Err(Failure::invalid("a node sent the receipt of another leaf"));
@@ -240,7 +240,7 @@ async fn fetch_final(
             MissingSignatures::fetch(connections, election, leaf, level, Some(current)).await;
         return pending(missing.to_text(), Some(missing));
     };
-    let why = match verified(&unverified, election) {
+    let why = match verify_receipt(&unverified, election) {
         Err(why) => format!("a node sent a receipt that is not valid: {why}"),
         Ok(candidate)
             if candidate.entry() != current.entry() || candidate.index() != current.index() =>

@@ -18,18 +18,22 @@ const MAX_PROBLEMS: usize = 10;
 
 /// The people in a list of names and telephone numbers.
 pub(super) fn read_players(file: &Path) -> Outcome<Vec<Player>> {
-    let players = read_rows(file, ("players", tables::PLAYER_COLUMNS), tables::players);
+    let players = read_rows(
+        file,
+        ("players", tables::PLAYER_COLUMNS),
+        tables::read_players,
+    );
     players.advise("write the headings `Name` and `Phone`, and a row for each player")
 }
 
 /// The precincts in a list with their ids, or with county and name.
 pub(super) fn read_precincts(file: &Path, roster: &Roster) -> Outcome<BTreeSet<UnitId>> {
     let text = files::read_text(file).unwrap_or_default();
-    if let Some(ids) = tables::bare_ids(&text, roster) {
+    if let Some(ids) = tables::parse_bare_ids(&text, roster) {
         return Ok(ids);
     }
     let rows = read_rows(file, ("precincts", PLACE_KINDS), |table, columns| {
-        tables::precincts(table, columns, roster)
+        tables::read_precincts(table, columns, roster)
     });
     let rows = rows.advise(
         "write one id on each line, or a table with the headings `County` and `Precinct`",
@@ -51,7 +55,7 @@ pub(super) fn read_sheets(
     let headings = Headings::of(rules);
     let table = check_table(headings.open(file, None, &[]), file, "figures", warn)?;
     let (sheets, problems) =
-        tables::true_sheets(&table, &headings, rules, roster).map_err(unusable)?;
+        tables::read_true_sheets(&table, &headings, rules, roster).map_err(unusable)?;
     for problem in truncate_list(problems) {
         warn(&format!("`{}`: {problem}", file.display()));
     }

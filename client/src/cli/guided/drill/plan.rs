@@ -5,8 +5,10 @@ use std::path::PathBuf;
 
 use clap::Args;
 use client_core::random::{Random as _, SystemRandom};
-use drill::{Amounts, Channel, Plan, Planner, Player, UnitPlan};
-use drill_client::{CALLERS_PDF, Drill, Handouts, LEADER, PlanFormat, SavedPlan, can_photograph};
+use drill::{Channel, Plan, Planner, Player, UnitPlan, Workload};
+use drill_client::{
+    CALLERS_PDF, Drill, Handouts, LEADER_PDF, PlanFormat, SavedPlan, can_photograph,
+};
 use receipt::{Election, Fingerprint};
 use serde_json::json;
 
@@ -107,7 +109,7 @@ impl PlanDrill {
         } else {
             Some(0)
         };
-        let amounts = Amounts::with_defaults(sheets.len(), self.faults, self.calls, photographs);
+        let amounts = Workload::with_defaults(sheets.len(), self.faults, self.calls, photographs);
         let planner = Planner {
             rules,
             seed,
@@ -193,7 +195,7 @@ fn show(output: Output, drill: &Drill) -> Outcome {
         let callers = if players > 0 {
             format!(
                 "Players  print {}: the figures of {}\n",
-                drill.quoted(CALLERS_PDF),
+                drill.quoted_path(CALLERS_PDF),
                 counted(players, "chair")
             )
         } else {
@@ -208,7 +210,7 @@ fn show(output: Output, drill: &Drill) -> Outcome {
             counted(faults, "mistake"),
             counted(calls, "call"),
             counted(photographs, "photograph"),
-            drill.quoted(LEADER),
+            drill.quoted_path(LEADER_PDF),
             drill.command("run"),
         )
     })

@@ -29,7 +29,7 @@ use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, Outcome, Output, Patience, ReadKeyFlag, Remote, warn,
+    Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Remote, RetryFlag, warn,
 };
 use crate::replay::unit_keys;
 
@@ -64,7 +64,7 @@ pub(crate) struct RunDrill {
 const MAX_IN_FLIGHT: usize = 64;
 
 /// Long enough to switch on a machine that was switched off by mistake.
-const RETRY_WINDOW: Patience = Patience { wait: 600 };
+const RETRY_WINDOW: RetryFlag = RetryFlag { wait: 600 };
 
 impl RunDrill {
     pub(super) fn run(self, output: Output) -> Outcome {
@@ -256,7 +256,7 @@ fn announce(output: Output, drill: &Drill, now: Duration) -> Outcome<()> {
             "Load the players' numbers now, in another terminal. This time makes missing chairs late at {}:\n  \
              tally headquarters chairs {} --ends {} --time-zone UTC --yes --key REGISTRAR.key",
             format_clock(drill.saved.plan.last_arrival()),
-            drill.quoted(CHAIRS_LIST),
+            drill.quoted_path(CHAIRS_LIST),
             drill.caucuses_end()?
         ));
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use clap::Args;
 use drill::score::{Records, Score, Verdict};
-use drill_client::{Drill, Evidence, ScorePage, read_records};
+use drill_client::{Drill, ScoreInputs, ScorePage, read_records};
 use export::{Download, Format};
 use ledger::View;
 use proto::v1;
@@ -55,7 +55,7 @@ impl ScoreDrill {
                 .advise(format!("run `{}`", drill.command("run"))));
         }
         on_network(async {
-            let evidence = Evidence {
+            let evidence = ScoreInputs {
                 journal,
                 outbox: drill.notes()?,
                 exports: self.fetch_exports(output).await?,
@@ -67,7 +67,7 @@ impl ScoreDrill {
                 records,
                 score,
             };
-            page.print()?;
+            page.write_pdf()?;
             output.result("tally.drill-score/v1", score, || page.text(table))?;
             Ok(match score.system {
                 Verdict::Failed => Exit::Invalid,
@@ -99,7 +99,7 @@ impl ScoreDrill {
         &self,
         output: Output,
         drill: &Drill,
-        evidence: &Evidence,
+        evidence: &ScoreInputs,
     ) -> Outcome<(Score, Records)> {
         let mut source = self.source.clone();
         for _ in 0..FETCH_ATTEMPTS {
@@ -122,7 +122,7 @@ impl ScoreDrill {
 /// `None` if the log is older than the export.
 fn score_log(
     drill: &Drill,
-    evidence: &Evidence,
+    evidence: &ScoreInputs,
     log: &VerifiedLog<'_>,
 ) -> Outcome<Option<(Score, Records)>> {
     let size = log.view.tree_size().or_fail(Exit::Failed, READ_ERROR)?;
@@ -136,7 +136,7 @@ fn score_log(
     };
     let score = evidence.score(drill, &log.view, log.election, &mut records, totals);
     let score = score.or_fail(Exit::Failed, READ_ERROR)?.ok_or_else(|| {
-        let what = format!("receipts are missing in {}", drill.quoted("outbox"));
+        let what = format!("receipts are missing in {}", drill.quoted_path("outbox"));
         Failure::new(Exit::CannotVerify, what).advise("score in the folder in which the drill ran")
     })?;
     Ok(Some((score, records)))

@@ -11,7 +11,7 @@ use drill_client::{PLAYED_FILE, TelephoneCodes, playable_units};
 
 use super::lists;
 use super::log::{READ_ERROR, VerifiedLog};
-use crate::cli::headquarters::publish::county_in;
+use crate::cli::headquarters::publish::require_county_in;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, warn};
 use crate::replay::unit_keys;
@@ -76,7 +76,10 @@ impl UnitOptions {
     }
 
     fn selected_units(&self, roster: &Roster) -> Outcome<Vec<Unit>> {
-        let counties = self.county.iter().map(|name| county_in(roster, name));
+        let counties = self
+            .county
+            .iter()
+            .map(|name| require_county_in(roster, name));
         let counties = counties.collect::<Outcome<Vec<_>>>()?;
         if let Some(unknown) = counties.iter().find(|id| roster.county(id).is_none()) {
             let choices = roster.counties().map(|county| &county.id);

@@ -133,7 +133,7 @@ impl Rehearse {
             imported.rules = safeguards::set_enabled(imported.rules, old_rules.has_safeguards());
         }
         let release = old_rules.and_then(Rules::embargo).cloned();
-        options.embargo.default_time = release.or_else(|| time::local(drill_ends, &zone));
+        options.embargo.default_time = release.or_else(|| time::to_local_time(drill_ends, &zone));
         let opening = OpeningTime::new(Some(opens), zone);
         let offer = options.embargo.offer_for(imported.night);
         imported.rules = options.with_embargo(imported.rules, offer, &opening, output)?;

@@ -1,9 +1,9 @@
 //! `tally rehearse --drill`: does the work of a drill's leader with the rehearsal's keys.
 
-use ::drill::{Amounts, Mistake};
+use ::drill::{Mistake, Workload};
 use caucus::UnitId;
 use client_core::shell;
-use drill_client::{CHAIRS_LIST, PLAN};
+use drill_client::{CHAIRS_LIST, PLAN_FILE};
 
 use super::rehearsal::Rehearsal;
 use crate::cli::auditor::log::verify::LogSource;
@@ -29,7 +29,7 @@ impl Rehearsal {
         user_unit: &UnitId,
     ) -> Outcome<()> {
         let (cluster, folder) = (self.cluster(), Folder::at(self.folder.path(DRILL_FOLDER)));
-        if folder.has(PLAN) {
+        if folder.has(PLAN_FILE) {
             output.say("continuing the earlier drill; --reset begins a new one");
         } else {
             output.say("planning the drill");
@@ -67,7 +67,7 @@ impl Rehearsal {
             on_network(async { results::fetch(&cluster.network()?.connect()?, request).await })?;
         let unreported =
             usize::try_from(results::progress(&results).not_reported).unwrap_or(usize::MAX);
-        let usual = Amounts::usual(unreported);
+        let usual = Workload::usual(unreported);
         let faults = (unreported / 2).min(Mistake::ALL.len());
         let photographs = usual.photographs.min(drill_client::can_photograph().into());
         self.folder.remove(DRILL_FOLDER)?;

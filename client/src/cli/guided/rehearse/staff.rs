@@ -6,7 +6,7 @@ use desk_client::{Card, notes_with_keys};
 use receipt::VoucherCode;
 
 use super::rehearsal::{Rehearsal, SavedCard};
-use crate::cli::headquarters::cards::{first_cards, proof_time};
+use crate::cli::headquarters::cards::{cards_for_list, time_for_proofs};
 use crate::cli::headquarters::desk_failure;
 use crate::cli::on_network;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Passphrases};
@@ -15,7 +15,7 @@ use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Passphrases};
 pub(super) const OUTBOX: &str = "nodes/outbox";
 
 pub(super) fn new_cards(list: &Path) -> Outcome<Vec<SavedCard>> {
-    let saved = first_cards(list)?.into_iter().map(|card| SavedCard {
+    let saved = cards_for_list(list)?.into_iter().map(|card| SavedCard {
         number: card.number,
         name: card.name,
         role: card.role,
@@ -45,7 +45,7 @@ pub(super) fn activate_cards(output: Output, rehearsal: &Rehearsal) -> Outcome<(
     on_network(async {
         let message = "headquarters' cards do not work";
         let desks = cluster.network()?.desks()?;
-        let time = proof_time(&desks).await.ok_or_else(|| {
+        let time = time_for_proofs(&desks).await.ok_or_else(|| {
             Failure::new(Exit::NoAnswer, message)
                 .advise("check that `tally` and `tally-node` have the same --version, and run the command again")
         })?;

@@ -12,7 +12,7 @@ use crate::cli::guided::changes;
 use crate::cli::headquarters::cards::sign_in_link;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::time::local_in_words;
-use crate::cli::shared::{Failure, Outcome, Output, Passphrases, installed};
+use crate::cli::shared::{Failure, Outcome, Output, Passphrases, installed_docs};
 
 /// The addresses of a rehearsal. Those of people open a page with their card.
 #[derive(Debug, Serialize)]
@@ -80,7 +80,7 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: M
         pages,
         second_pages: second,
         health: format!("http://{health}/"),
-        manual: installed::manual().map(|page| page.display().to_string()),
+        manual: installed_docs::manual_index().map(|page| page.display().to_string()),
     };
     output.result("tally.rehearsal/v1", &welcome, || {
         let text = match mode {

@@ -12,7 +12,7 @@ use super::answers::Holder;
 use super::next_step::{NextStep, Stage, THIS_OR_OWN_COMPUTER};
 use super::{Setup, SetupRun};
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets, wrong_file};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, input_files, secrets};
 
 /// The file that marks a holder's folder.
 pub(super) const MARKER_FILE: &str = "holder.toml";
@@ -73,7 +73,7 @@ impl SetupRun<'_> {
     /// Under an embargo: the line of the key with which the backup service reads. It makes the key once.
     fn reader_line(&self) -> Outcome<Option<String>> {
         const PUBLIC: &str = "public/backup-reader.pub";
-        let rules = wrong_file::rules(&self.folder.path("rules.txt"))?;
+        let rules = input_files::read_rules(&self.folder.path("rules.txt"))?;
         if rules.embargo().is_none() {
             return Ok(None);
         }

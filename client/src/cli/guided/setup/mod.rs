@@ -207,7 +207,7 @@ impl SetupRun<'_> {
         let command = self.command();
         let resume_hint = format!("finished steps are kept; continue with `{command}`");
         // The advice of an interrupted step is about the step's own command.
-        let advice = match &failure.now {
+        let advice = match &failure.advice {
             Some(now) if failure.exit != Exit::Interrupted => format!("{now}\n{resume_hint}"),
             Some(_) | None => resume_hint,
         };

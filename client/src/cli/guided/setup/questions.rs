@@ -10,9 +10,9 @@ use note::UnixSeconds;
 use super::answers::{Answers, Holder, check_holders, check_machines, host_of};
 use crate::cli::administrator::node::install::parse_host;
 use crate::cli::authority::parse_origin;
-use crate::cli::shared::calendar::zone;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::{WrittenTime, hours_in_words, in_words};
+use crate::cli::shared::zone_flag::parse_zone;
 use crate::cli::shared::{Facts, Failure, Outcome, Output};
 
 const DEFAULT_NIGHT_SECONDS: u64 = 6 * 60 * 60;
@@ -97,7 +97,7 @@ impl AnswerOptions {
         let election = ask_or_parse(election, question, parse_name)?;
         let question = "Time zone of the caucuses, such as America/Chicago";
         let zone_name = preset(&self.time_zone, |it| it.time_zone.clone());
-        let zone = ask_or_parse(zone_name, question, zone)?;
+        let zone = ask_or_parse(zone_name, question, parse_zone)?;
         let [opens, closes] = self.hours(&zone, previous)?;
         let (pages, second_pages) = self.addresses(output, previous)?;
         let question = "Host names of the three or five machines, separated by commas";
@@ -188,13 +188,13 @@ impl AnswerOptions {
 
 /// When the election opens, and its time zone.
 pub(super) fn opening_time(answers: &Answers) -> Outcome<(UnixSeconds, TimeZone)> {
-    let zone = zone(&answers.time_zone).map_err(bad_answer)?;
+    let zone = parse_zone(&answers.time_zone).map_err(bad_answer)?;
     Ok((parse_time(&answers.opens, &zone).map_err(bad_answer)?, zone))
 }
 
 /// The answers as they were understood.
 pub(super) fn summary(answers: &Answers) -> Facts {
-    let hours = zone(&answers.time_zone).and_then(|zone| {
+    let hours = parse_zone(&answers.time_zone).and_then(|zone| {
         let opens = parse_time(&answers.opens, &zone)?;
         let closes = parse_time(&answers.closes, &zone)?;
         Ok(hours_in_words(opens, closes, &zone))

@@ -10,7 +10,7 @@ use crate::cli::authority::import::Defaults;
 use crate::cli::authority::safeguards;
 use crate::cli::guided::changes;
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Advise, Failure, Outcome, Output, files, warn, wrong_file};
+use crate::cli::shared::{Advise, Failure, Outcome, Output, files, input_files, warn};
 
 /// The hash of the list that was read last. The same list is not read again, so its questions are not repeated.
 const LIST_HASH_FILE: &str = ".list";
@@ -86,7 +86,7 @@ impl Setup {
         folder: &Folder,
         output: Output,
     ) -> Outcome<(Roster, Rules)> {
-        let (rules, offer) = match wrong_file::rules(&folder.path("rules.txt")) {
+        let (rules, offer) = match input_files::read_rules(&folder.path("rules.txt")) {
             Ok(old_rules) => {
                 let time = old_rules.embargo().filter(|_| rules.embargo().is_none());
                 let with_earlier_time = time
@@ -106,7 +106,7 @@ impl Setup {
     fn ask_embargo_end(&self, output: Output, folder: &Folder, answers: &Answers) -> Outcome<()> {
         let (opens, zone) = opening_time(answers)?;
         let opening = OpeningTime::new(Some(opens), zone);
-        let mut rules = wrong_file::rules(&folder.path("rules.txt"))?;
+        let mut rules = input_files::read_rules(&folder.path("rules.txt"))?;
         while let Err(failure) = embargo::check_time(&rules, opens) {
             if self.import.yes || !output.can_ask() {
                 return Err(failure);
@@ -202,8 +202,8 @@ fn warn_of_lost_lines(old_rules: &str, rules: &str) {
 
 fn roster_and_rules(folder: &Folder) -> Outcome<(Roster, Rules)> {
     Ok((
-        wrong_file::roster(&folder.path("roster.txt"))?,
-        wrong_file::rules(&folder.path("rules.txt"))?,
+        input_files::read_roster(&folder.path("roster.txt"))?,
+        input_files::read_rules(&folder.path("rules.txt"))?,
     ))
 }
 

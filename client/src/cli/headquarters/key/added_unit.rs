@@ -17,7 +17,7 @@ use receipt::{Leaf, VoucherCode};
 use super::cards::CardLayout;
 use super::{card_text, lookup};
 use crate::cli::shared::send::SendResult;
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, SigningSession, amended, files};
+use crate::cli::shared::{Exit, Facts, Failure, Outcome, SigningSession, amendments, files};
 
 const SCHEMA: &str = "tally.unit-added/v1";
 const SLOTS: [Slot; 3] = [Slot::A, Slot::B, Slot::S];
@@ -77,7 +77,7 @@ impl AddedUnitCards {
         let facts = Facts::default()
             .with("unit", unit.id.as_str())
             .with("cards", cards.len())
-            .with_any("pages", &self.layout.pages)
+            .with_nonempty("pages", &self.layout.pages)
             .with("file", pdf);
         if session.options.sign_only.is_some() {
             let headline = format!(
@@ -203,7 +203,7 @@ async fn send(
     let mut exit = Exit::Done;
     let mut headline = format!(
         "The unit is on the roster, and its cards work. Print them, then delete the file.\n{}",
-        amended::advice_on_sheet(&unit.id)
+        amendments::advice_on_sheet(&unit.id)
     );
     for note in notes {
         let outcome = session.send(note).await?;
@@ -225,7 +225,7 @@ async fn send(
     let text = format!("{headline}\n{}", facts.lines().join("\n"));
     let facts = facts
         .with("sent", results)
-        .with_any("notes", (exit != Exit::Done).then_some(note_files));
+        .with_nonempty("notes", (exit != Exit::Done).then_some(note_files));
     session.output.result(SCHEMA, &facts, || text)?;
     Ok(exit)
 }

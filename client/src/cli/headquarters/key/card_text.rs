@@ -5,7 +5,7 @@ use caucus::{Roster, Slot, Unit};
 use client_core::chair;
 use lists::import::WHOLE;
 use note::SignerKey;
-use pdf::{Card, Notice, NoticeKind, banner, in_threes};
+use pdf::{Card, Notice, NoticeKind, banner, split_in_threes};
 use receipt::leaf::Role;
 use receipt::{Election, Fingerprint};
 
@@ -14,11 +14,12 @@ use crate::cli::shared::card_addresses::CardAddresses;
 /// How cards name a unit. Precincts of different counties often share a name. If the font lacks a letter of the name,
 /// the id stands alone.
 pub(super) fn unit_label(roster: &Roster, unit: &Unit) -> String {
-    if !pdf::unprintable(&unit.name).is_empty() {
+    if !pdf::unprintable_chars(&unit.name).is_empty() {
         return unit.id.to_string();
     }
     let county = unit.county().and_then(|id| roster.county(id));
-    let is_useful = |name: &str| !unit.name.contains(name) && pdf::unprintable(name).is_empty();
+    let is_useful =
+        |name: &str| !unit.name.contains(name) && pdf::unprintable_chars(name).is_empty();
     match county.filter(|county| county.id.as_str() != WHOLE.0 && is_useful(&county.name)) {
         Some(county) => format!("{}, {} ({})", unit.name, county.name, unit.id),
         None => format!("{} ({})", unit.name, unit.id),
@@ -71,13 +72,13 @@ pub(super) fn unit_card(
     if let Some(pages) = pages {
         let fingerprint = Fingerprint::of(*election.genesis());
         let link = |pages: &str| chair::page_of(pages, key, fingerprint);
-        card.scan = Some(link(&pages.first));
-        card.second = pages.second_code("/report", link);
+        card.qr_text = Some(link(&pages.first));
+        card.second_qr = pages.second_code("/report", link);
         contacts.push(("page / página".to_owned(), chair::address_of(&pages.first)));
     }
     contacts.push(telephone_fact(election));
     // The facts that a chair needs on the night come before those that a program asks for.
-    card.facts.splice(1..1, contacts);
+    card.details.splice(1..1, contacts);
     card
 }
 
@@ -101,7 +102,7 @@ pub(super) fn role_card(election: &Election, role: Role, key: &SignerKey) -> Car
     let title = "Key card of headquarters / Tarjeta de la sede";
     let mut card = key_card(election, title, owner, key, advice);
     let id = key.verifier().id().to_string();
-    card.facts.push(("key id".to_owned(), id));
+    card.details.push(("key id".to_owned(), id));
     card
 }
 
@@ -124,14 +125,14 @@ fn key_card(
         banner: banner(election),
         title: title.to_owned(),
         notice: Some(notice),
-        facts: vec![
+        details: vec![
             (label.to_owned(), owner.to_owned()),
             ("election / elección".to_owned(), election.id().to_string()),
             ("key / clave".to_owned(), key.verifier().name().to_string()),
         ],
-        scan: Some(key.to_secret_text()),
-        second: None,
-        groups: keyfile::card_chunks(&key.seed(), election.genesis().as_bytes()),
+        qr_text: Some(key.to_secret_text()),
+        second_qr: None,
+        code_chunks: keyfile::card_chunks(&key.seed(), election.genesis().as_bytes()),
         advice: advice.map(str::to_owned).to_vec(),
     }
 }
@@ -154,14 +155,14 @@ pub(super) fn voucher_card(
         banner: banner(election),
         title: "Telephone codes / Códigos para el teléfono".to_owned(),
         notice: Some(notice),
-        facts: vec![
+        details: vec![
             ("unit / precinto".to_owned(), label.to_owned()),
             telephone_fact(election),
             ("election / elección".to_owned(), election.id().to_string()),
         ],
-        scan: None,
-        second: None,
-        groups: codes.map(|code| in_threes(&code.to_string())).collect(),
+        qr_text: None,
+        second_qr: None,
+        code_chunks: codes.map(|code| split_in_threes(&code.to_string())).collect(),
         advice: vec![
             "You need a code only to report by telephone. Each code works once: strike it out when you have read it. Read \
              none to a caller, unless you asked to be called and the caller says the word that your phone shows."
@@ -183,7 +184,7 @@ mod tests {
     #[test]
     fn a_telephone_code_is_printed_in_threes_and_read_as_before() {
         let code = VoucherCode::from_bytes([7; 10]);
-        let printed = in_threes(&code.to_string());
+        let printed = split_in_threes(&code.to_string());
         assert!(
             printed.split(' ').all(|group| group.len() == 3),
             "{printed}"

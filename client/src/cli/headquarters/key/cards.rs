@@ -123,7 +123,7 @@ impl KeyCards {
             .with("election", election.id().as_str())
             .with("kind", election.kind().to_string())
             .with("cards", cards.len())
-            .with_any("pages", &self.layout.pages)
+            .with_nonempty("pages", &self.layout.pages)
             .with("file", &self.out);
         output.facts("tally.cards/v1", "", &facts)
     }

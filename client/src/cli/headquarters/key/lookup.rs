@@ -7,7 +7,7 @@ use client_core::connection::Connections;
 use receipt::leaf::{Earlier, KeyReference, Place, Role};
 use receipt::{Election, Leaf};
 
-use crate::cli::shared::{Output, amended};
+use crate::cli::shared::{Output, amendments};
 
 /// The keys of a place by the bundle and these leaves, in the order in which they were added.
 pub(in crate::cli::headquarters) fn current_keys(
@@ -90,7 +90,7 @@ pub(in crate::cli::headquarters) async fn fetch_leaves(
     connections: Option<&Connections>,
 ) -> Vec<Leaf> {
     if let Some(connections) = connections
-        && let Some(leaves) = amended::fetch_leaves(connections).await
+        && let Some(leaves) = amendments::fetch_leaves(connections).await
     {
         return leaves;
     }

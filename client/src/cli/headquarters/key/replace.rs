@@ -174,7 +174,7 @@ impl ReplaceKey {
             .with("name", verifier.name().as_str())
             .with("id", verifier.id().to_string())
             .with("verifier", verifier.to_string())
-            .with_any("replaces", old_key.map(|old_key| old_key.id.to_string()))
+            .with_nonempty("replaces", old_key.map(|old_key| old_key.id.to_string()))
             .with("stolen", self.stolen);
         if let Some(key) = new_key {
             facts = new_files.save(output, key, card, facts)?;
@@ -234,8 +234,8 @@ impl NewKeyFiles {
             output.say("print the card, seal it, and delete its file");
         }
         Ok(facts
-            .with_any("key_file", self.out)
-            .with_any("card", self.print_card))
+            .with_nonempty("key_file", self.out)
+            .with_nonempty("card", self.print_card))
     }
 }
 

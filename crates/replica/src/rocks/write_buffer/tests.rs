@@ -6,8 +6,8 @@ use bytes::Bytes;
 use ledger::{Changes, Memory, Row, Table, Tables};
 use store::DataDir;
 
+use crate::interfaces::{Image as _, State};
 use crate::rocks::RocksState;
-use crate::seams::{Image as _, State};
 
 /// One table that is cached, and one that is not.
 const TABLES: [Table; 2] = [Table::Leaf, Table::Rival];
@@ -54,7 +54,7 @@ fn readers_see_the_same_rows_before_and_after_a_write() {
     let state = RocksState::open(&DataDir::lock(folder.path()).unwrap()).unwrap();
     let mut expected = Memory::new();
     for number in 0..60 {
-        state.read_at_once(|earlier| {
+        state.read_snapshot(|earlier| {
             commit(&state, number);
             if number.is_multiple_of(7) {
                 state.write().unwrap();
@@ -92,7 +92,7 @@ fn an_image_and_a_closed_state_have_every_commit() {
     let state = RocksState::open(&directory).unwrap();
     commit(&state, 0);
     assert_eq!(state.database().get("replica", b"applied").unwrap(), None);
-    assert_eq!(state.freeze().unwrap().applied().unwrap(), [0][..]);
+    assert_eq!(state.make_image().unwrap().applied().unwrap(), [0][..]);
 
     commit(&state, 6);
     let before = shown(&state);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use ledger::{Changes, Memory, Row, Table};
-use replica::seams::{Image, ImageFile, Incoming};
+use replica::interfaces::{Image, ImageFile, IncomingImage};
 
 use super::super::mutant;
 use super::Rows;
@@ -104,7 +104,7 @@ pub struct SimIncoming {
     pub(super) files: Vec<(String, Vec<u8>)>,
 }
 
-impl Incoming for SimIncoming {
+impl IncomingImage for SimIncoming {
     type Image = SimImage;
 
     fn create(&mut self, name: &str) -> io::Result<()> {

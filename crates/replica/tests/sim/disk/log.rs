@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
-use replica::seams::{Bounds, Fact, FlushCallback, Log, Position, Record};
+use replica::interfaces::{Bounds, FlushCallback, Log, MetaKey, Position, Record};
 use tokio::sync::{Notify, oneshot};
 
 use super::super::mutant;
@@ -145,19 +145,19 @@ impl Log for SimLog {
         Ok(records)
     }
 
-    async fn save(&self, key: Fact, value: Bytes) -> io::Result<()> {
-        if key == Fact::Vote && mutant("vote-not-fsynced") {
+    async fn save(&self, key: MetaKey, value: Bytes) -> io::Result<()> {
+        if key == MetaKey::Vote && mutant("vote-not-fsynced") {
             self.save_lazily(key, value);
             return Ok(());
         }
-        self.shared.written(Write::Fact(key, value)).await
+        self.shared.written(Write::Meta(key, value)).await
     }
 
-    fn save_lazily(&self, key: Fact, value: Bytes) {
-        self.shared.queue(Write::Fact(key, value), Box::new(|_| {}));
+    fn save_lazily(&self, key: MetaKey, value: Bytes) {
+        self.shared.queue(Write::Meta(key, value), Box::new(|_| {}));
     }
 
-    fn meta(&self, key: Fact) -> io::Result<Option<Bytes>> {
+    fn meta(&self, key: MetaKey) -> io::Result<Option<Bytes>> {
         Ok(self.shared.view.lock().unwrap().facts.get(&key).cloned())
     }
 

@@ -6,7 +6,7 @@ use std::sync::Mutex;
 
 use bytes::Bytes;
 use ledger::{Changes, Command, Fault, Memory, Table, Tables, UnixMillis, Value, View};
-use replica::seams::State;
+use replica::interfaces::State;
 
 use super::super::mutant;
 use super::image::{SimImage, SimIncoming};
@@ -47,7 +47,7 @@ impl Tables for SimState {
 
 impl State for SimState {
     type Image = SimImage;
-    type Incoming = SimIncoming;
+    type IncomingImage = SimIncoming;
 
     fn applied(&self) -> io::Result<Option<Bytes>> {
         Ok(self.view.lock().unwrap().applied.clone())
@@ -83,7 +83,7 @@ impl State for SimState {
         Ok(())
     }
 
-    fn freeze(&self) -> io::Result<SimImage> {
+    fn make_image(&self) -> io::Result<SimImage> {
         // Copying a database also flushes it, and the log may be purged after that.
         self.sync()?;
         let view = self.view.lock().unwrap();

@@ -8,21 +8,21 @@ use super::*;
 /// Records all events.
 #[derive(Default)]
 struct Listener {
-    groups: Mutex<Vec<Group>>,
+    groups: Mutex<Vec<GroupCommit>>,
     flushed: Mutex<Vec<u64>>,
     stopped: Mutex<Vec<String>>,
 }
 
 impl LogObserver for Listener {
-    fn group_written(&self, group: &Group) {
+    fn on_group_written(&self, group: &GroupCommit) {
         self.groups.lock().unwrap().push(*group);
     }
 
-    fn flushed(&self, end: u64) {
+    fn on_flushed(&self, end: u64) {
         self.flushed.lock().unwrap().push(end);
     }
 
-    fn stopped(&self, reason: &str) {
+    fn on_stopped(&self, reason: &str) {
         self.stopped.lock().unwrap().push(reason.to_owned());
     }
 }
@@ -171,7 +171,7 @@ fn after_one_failed_write_everything_fails_and_nothing_is_written_again() {
     );
     assert_eq!(log.flushed_end(), 3);
     assert_eq!(listener.stopped.lock().unwrap().len(), 1);
-    assert!(log.stopped().is_some());
+    assert!(log.stop_reason().is_some());
     assert!(log.close().is_err());
     assert_eq!(attempts.load(Ordering::SeqCst), 2);
 }
@@ -194,7 +194,7 @@ fn a_completion_that_panics_ends_the_log_rather_than_leaving_callers_waiting() {
     );
     gate.send(()).unwrap();
     assert!(completed.recv().unwrap());
-    assert_eq!(log.stopped().as_deref(), Some("its thread panicked"));
+    assert_eq!(log.stop_reason().as_deref(), Some("its thread panicked"));
     assert!(log.close().is_err());
 }
 

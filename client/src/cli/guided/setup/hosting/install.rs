@@ -93,7 +93,7 @@ impl Installer<'_> {
         let question = format!("Install Tally on {}{terms}?", hosts.join(", "));
         if !run.options.import.yes && !output.ask(&question)? {
             let advice = "without a terminal, installing needs --yes";
-            return Err(output.declined("no machine was changed", advice));
+            return Err(output.declined_failure("no machine was changed", advice));
         }
         self.hosting.accepts_terms = true;
         self.save()?;

@@ -11,21 +11,25 @@ use crate::cli::shared::{Exit, OrFail, Outcome};
 
 /// The time zone that dates the results.
 #[derive(Debug, Args)]
-pub(crate) struct Calendar {
+pub(crate) struct ZoneFlag {
     /// The time zone of the caucuses, such as America/Chicago. The nodes date published files in it, and pages show
     /// times in it [default: files in UTC, pages in each reader's zone].
-    #[arg(long, value_name = "ZONE", value_parser = zone)]
+    #[arg(long, value_name = "ZONE", value_parser = parse_zone)]
     time_zone: Option<TimeZone>,
 }
 
-impl Calendar {
+impl ZoneFlag {
     /// The zone of a time that is written without one: that of the caucuses, or else this machine's.
     pub(crate) fn local_zone(&self) -> TimeZone {
         self.time_zone.clone().unwrap_or_else(TimeZone::system)
     }
 
     /// Writes the night's date and the time zone into the nodes' configurations.
-    pub(crate) fn write(&self, election_files: &Written, opens: UnixSeconds) -> Outcome<()> {
+    pub(crate) fn write_to_configs(
+        &self,
+        election_files: &Written,
+        opens: UnixSeconds,
+    ) -> Outcome<()> {
         let Some((day, zone)) = self.day_and_zone(opens) else {
             return Ok(());
         };
@@ -43,6 +47,6 @@ impl Calendar {
 }
 
 /// Parses the name of a time zone.
-pub(crate) fn zone(name: &str) -> Result<TimeZone, String> {
+pub(crate) fn parse_zone(name: &str) -> Result<TimeZone, String> {
     TimeZone::get(name).map_err(|_| "a time zone is named as in America/Chicago".to_owned())
 }

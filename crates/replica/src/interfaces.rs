@@ -39,7 +39,7 @@ pub struct Bounds {
 
 /// A single value that a log stores in addition to its records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Fact {
+pub enum MetaKey {
     /// The vote. It must be durable before another node is told of it.
     Vote,
     /// The highest position known to be committed. Only a hint for start-up; it may lag.
@@ -82,13 +82,13 @@ pub trait Log: Send + Sync + 'static {
     ) -> impl Future<Output = io::Result<Vec<Record>>> + Send;
 
     /// Stores a value; on disk when it returns.
-    fn save(&self, key: Fact, value: Bytes) -> impl Future<Output = io::Result<()>> + Send;
+    fn save(&self, key: MetaKey, value: Bytes) -> impl Future<Output = io::Result<()>> + Send;
 
     /// Stores a value with the next write; a crash may lose it.
-    fn save_lazily(&self, key: Fact, value: Bytes);
+    fn save_lazily(&self, key: MetaKey, value: Bytes);
 
     /// The latest value of `key`.
-    fn meta(&self, key: Fact) -> io::Result<Option<Bytes>>;
+    fn meta(&self, key: MetaKey) -> io::Result<Option<Bytes>>;
 
     /// Whether a power cut tore off the end of the log, so that entries or a vote that this node
     /// has acknowledged may be missing. True at every start until [`mark_repaired`](Log::mark_repaired) was
@@ -108,7 +108,7 @@ pub trait State: Tables + Send + Sync + 'static {
     /// A frozen copy, to be sent to a replica that has fallen behind.
     type Image: Image;
     /// A copy that is being received.
-    type Incoming: Incoming<Image = Self::Image>;
+    type IncomingImage: IncomingImage<Image = Self::Image>;
 
     /// The label of the last commit; `None` before the first commit.
     fn applied(&self) -> io::Result<Option<Bytes>>;
@@ -123,13 +123,13 @@ pub trait State: Tables + Send + Sync + 'static {
 
     /// Makes a consistent copy of the current state while commits may go on. It becomes the current
     /// image, and the previous image may be deleted.
-    fn freeze(&self) -> io::Result<Self::Image>;
+    fn make_image(&self) -> io::Result<Self::Image>;
 
     /// The current image, if one was made or installed.
     fn image(&self) -> io::Result<Option<Self::Image>>;
 
     /// Begins to receive a copy. The remains of an earlier attempt are deleted.
-    fn receive(&self) -> io::Result<Self::Incoming>;
+    fn receive(&self) -> io::Result<Self::IncomingImage>;
 
     /// Replaces the state by a received copy. After a crash, the disk has either the whole old
     /// state or the whole new one. The copy becomes the current image.
@@ -158,9 +158,9 @@ pub trait Image: Clone + Send + Sync + 'static {
     fn read(&self, name: &str, offset: u64, length: usize) -> io::Result<Bytes>;
 }
 
-/// A copy that is being received. If it is dropped before [`finish`](Incoming::finish), nothing
+/// A copy that is being received. If it is dropped before [`finish`](IncomingImage::finish), nothing
 /// remains of it.
-pub trait Incoming: Send + 'static {
+pub trait IncomingImage: Send + 'static {
     /// The type of the finished copy.
     type Image;
 

@@ -8,7 +8,7 @@ use merkle::{Hash, LeafIndex, TreeSize};
 
 /// The part of a log that a statement covers.
 #[derive(Debug)]
-pub struct Extent {
+pub struct CoveredLog {
     /// The number of leaves up to the latest certification, or of all leaves if there is none.
     pub size: TreeSize,
     /// The root hash of these leaves.
@@ -27,7 +27,7 @@ pub struct Extent {
     pub recovery: Option<Recovery>,
 }
 
-impl Extent {
+impl CoveredLog {
     /// Reads it from the state after the whole log.
     pub fn read(view: &View<'_, impl Tables>) -> Result<Self, Fault> {
         let summary = Summary::read(view, Shown::Everything)?;

@@ -82,7 +82,7 @@ pub(crate) async fn fetch_leaves(connections: &Connections) -> Option<Vec<Leaf>>
 }
 
 /// Opens the bundle of `--bundle`. If nodes were given and have more amendments, it uses their bundle.
-pub(crate) fn open(remote: &Remote) -> Outcome<Arc<Election>> {
+pub(crate) fn open_latest(remote: &Remote) -> Outcome<Arc<Election>> {
     let saved = trust::open_folder(&remote.trust)?.election;
     let answer = on_network(async {
         let connections = remote.network.connect()?;

@@ -8,14 +8,14 @@ use lists::names;
 
 use super::{Exit, OrFail as _, Outcome, files};
 
-pub(crate) fn roster(path: &Path) -> Outcome<Roster> {
+pub(crate) fn read_roster(path: &Path) -> Outcome<Roster> {
     files::read_lines(path, names::roster)
         .and_then(|parsed| parsed.or_fail(Exit::Usage, "the roster cannot be read"))
-        .map_err(|failure| ExpectedFileKind::Roster.or_other(path, failure))
+        .map_err(|failure| ExpectedFileKind::Roster.wrong_kind_or(path, failure))
 }
 
-pub(crate) fn rules(path: &Path) -> Outcome<Rules> {
+pub(crate) fn read_rules(path: &Path) -> Outcome<Rules> {
     files::read_lines(path, names::rules)
         .and_then(|parsed| parsed.or_fail(Exit::Usage, "the rules cannot be read"))
-        .map_err(|failure| ExpectedFileKind::Rules.or_other(path, failure))
+        .map_err(|failure| ExpectedFileKind::Rules.wrong_kind_or(path, failure))
 }
