@@ -2,10 +2,13 @@
 
 use std::path::PathBuf;
 
+use caucus::Slot;
 use clap::Args;
 
 use super::report::{ReportSession, SigningFlags};
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, current_report};
+use crate::cli::shared::current_report::{self, CurrentReport};
+use crate::cli::shared::signing_session::SigningSession;
+use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, signers, warn};
 
 /// Correct a unit's current report with new figures.
 #[derive(Debug, Args)]
@@ -47,8 +50,26 @@ impl Correct {
         }
         output.say(&format!("corrects leaf {}:", current.leaf_index));
         output.say(&format!("  {}", changes.join("\n  ")));
+        warn_if_spare_was_used(&reporter.session, &current);
         let seq = current.seq.saturating_add(1);
         let result = reporter.report(seq, Some(current.hash), &worksheet).await?;
         result.map_or(Ok(Exit::Done), |result| result.print(output))
+    }
+}
+
+/// The first report with the spare card suspends the chair's own. Her key's name does not tell whether she has got a
+/// new card since.
+fn warn_if_spare_was_used(session: &SigningSession, current: &CurrentReport) {
+    let slot_of = |name: &str| signers::slot_of(&session.election, name).map(|(_, slot)| slot);
+    let mut own_names = session.keys.iter().map(|key| key.verifier().name());
+    if own_names.any(|name| slot_of(name.as_str()) == Some(Slot::A))
+        && current
+            .reporters()
+            .any(|name| slot_of(name) == Some(Slot::B))
+    {
+        warn(
+            "this precinct has reported with its spare card: unless your card was printed after that, this \
+             correction changes no figure and puts the precinct under review; sign with the spare card instead",
+        );
     }
 }

@@ -182,6 +182,12 @@ impl CurrentReport {
         events.any(|event| effects.contains(&event.as_str()))
     }
 
+    /// The names of the keys that have signed reports of the unit.
+    pub(crate) fn reporters(&self) -> impl Iterator<Item = &str> {
+        let reports = self.trail.iter().filter(|it| it.r#type == "submission");
+        reports.flat_map(|it| &it.signers).map(String::as_str)
+    }
+
     /// The newest signed notes about the unit.
     pub(crate) fn notes(&self) -> impl Iterator<Item = &[u8]> {
         self.trail.iter().map(|entry| &*entry.note)
