@@ -50,12 +50,14 @@ async fn replacement_has_name_and_address(night: &LiveNight) {
         ))
         .await;
     type_card(night, &sheets(night, "new.pdf")[0], "5/a", "new.key");
-    for (key, votes, code) in [("a", 4, 4), ("new", 5, 0), ("b", 6, 0)] {
+    for (key, votes, code) in [("a", 4, 4), ("new", 5, 0), ("b", 6, 0), ("new", 7, 6)] {
         write_sheet(night, "5", votes);
         let sent = night
             .run(&format!("correct sheet.json --key {key}.key --yes"))
             .await;
         assert_eq!(sent.code, code, "{key}: {sent:?}");
+        let is_warned = sent.stderr.contains("has reported with its spare card");
+        assert_eq!(is_warned, code == 6, "{key}: {sent:?}");
     }
 }
 
@@ -199,6 +201,8 @@ fn type_card(night: &LiveNight, sheet: &str, place: &str, file: &str) {
     let name = sheet.split_whitespace().find(|word| word.ends_with(place));
     let tally = night.cluster.tally().folder(&night.folder);
     let tally = tally.words(["key", "from-card", "--name", name.unwrap(), "--out", file]);
+    let (_, after_label) = sheet.split_once("key id:").expect(sheet);
+    let tally = tally.words(["--key-id", after_label.split_whitespace().next().unwrap()]);
     let typed = groups(sheet).join(" ") + "\n";
     tally.word("--quiet").input(&typed).run().exits(0);
 }

@@ -10,6 +10,7 @@ use receipt::leaf::Role;
 use receipt::{Election, Fingerprint};
 
 use crate::cli::shared::card_addresses::CardAddresses;
+use crate::cli::shared::signers;
 
 /// How cards name a unit. Precincts of different counties often share a name. If the font lacks a letter of the name,
 /// the id stands alone.
@@ -79,6 +80,11 @@ pub(super) fn unit_card(
     contacts.push(telephone_fact(election));
     // The facts that a chair needs on the night come before those that a program asks for.
     card.details.splice(1..1, contacts);
+    // A command compares a typed key with the bundle. For a key that is not in it, it asks for the id.
+    let listed = signers::find_key(election, key.verifier().name().as_str());
+    if listed.is_none_or(|(listed, _)| listed != *key.verifier()) {
+        card.details.push(key_id_detail(key));
+    }
     card
 }
 
@@ -101,9 +107,12 @@ pub(super) fn role_card(election: &Election, role: Role, key: &SignerKey) -> Car
     let owner = ("role / función", role.as_str());
     let title = "Key card of headquarters / Tarjeta de la sede";
     let mut card = key_card(election, title, owner, key, advice);
-    let id = key.verifier().id().to_string();
-    card.details.push(("key id".to_owned(), id));
+    card.details.push(key_id_detail(key));
     card
+}
+
+fn key_id_detail(key: &SignerKey) -> (String, String) {
+    ("key id".to_owned(), key.verifier().id().to_string())
 }
 
 /// A sheet whose groups encode a secret key.

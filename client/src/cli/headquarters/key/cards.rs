@@ -90,7 +90,7 @@ pub(crate) struct FromCard {
     /// The key's name, as printed on the card. A scanned code includes it.
     #[arg(long, value_name = "NAME", value_parser = KeyName::parse)]
     name: Option<KeyName>,
-    /// The key's id, as printed on the card. A scanned code includes it.
+    /// The key's id, if the card shows one. A scanned code includes it.
     #[arg(long, value_name = "ID", value_parser = key_card::parse_id)]
     key_id: Option<KeyId>,
     /// The file for the secret key; it must not exist.
@@ -220,11 +220,11 @@ impl FromCard {
         };
         let name = self.name.clone().ok_or_else(|| {
             Failure::usage("the owner of the key was not given")
-                .advise("give --name NAME and --key-id ID as printed on the card")
+                .advise("give --name NAME as printed on the card, and --key-id ID if it shows one")
         })?;
         if self.key_id.is_none() {
             output
-                .say("the key was not checked, because --key-id was not given; compare its id with the card");
+                .say("the key was not checked, because --key-id was not given; if the card shows a key id, compare it");
         }
         Ok(SignerKey::from_seed(name, seed))
     }
