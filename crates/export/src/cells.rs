@@ -38,8 +38,8 @@ pub(crate) fn unit_cells(rules: &Rules, figures: &Figures, group: &GroupId) -> V
         let delegates = figures.recomputed.by.get(group).to_string();
         let sde = sde_decimal(&figures.sde, group);
         cells.push((Basis::Reported, ColumnId::SDE, sde));
-        let result = rules.form().result().columns();
-        cells.extend(result.map(|column| (Basis::Recomputed, column, delegates.clone())));
+        let result_columns = rules.form().result().columns();
+        cells.extend(result_columns.map(|column| (Basis::Recomputed, column, delegates.clone())));
         let recomputed_sde = sde_decimal(&figures.recomputed_sde, group);
         cells.push((Basis::Recomputed, ColumnId::SDE, recomputed_sde));
     }

@@ -29,10 +29,11 @@ type Sums<'a> = BTreeMap<(PlaceId<'a>, Basis, Option<&'a GroupId>), Sum>;
 fn row_layouts(rules: &Rules) -> impl Iterator<Item = (Option<&GroupId>, &[caucus::Column])> {
     let form = rules.form();
     let groups = rules.groups().iter();
-    let has_room_row = rules.award().is_none() && !rules.has_contests() && !form.room().is_empty();
+    let has_sheet_wide_row =
+        rules.award().is_none() && !rules.has_contests() && !form.room().is_empty();
     groups
         .map(|group| (Some(&group.id), form.columns()))
-        .chain(has_room_row.then(|| (None, form.room())))
+        .chain(has_sheet_wide_row.then(|| (None, form.room())))
 }
 
 /// Returns the first contradiction.
@@ -119,9 +120,9 @@ fn add_figures<'a>(
         };
         // The equivalents of the state and of a district are summed from its counties and pools. Most cells
         // are 0.
-        let is_part = matches!(place.level, Level::County | Level::Pool);
+        let is_county_or_pool = matches!(place.level, Level::County | Level::Pool);
         let sde = group.and_then(|group| sde.get(group));
-        if let Some(sde) = sde.filter(|sde| is_part && **sde != Sde::zero()) {
+        if let Some(sde) = sde.filter(|sde| is_county_or_pool && **sde != Sde::zero()) {
             sum.sde = sum.sde.plus(sde);
         }
     }
@@ -142,9 +143,9 @@ fn check_area_sum(
         .map(|row| row.group.as_ref())
         .eq(row_layouts(rules).map(|(group, _)| group));
     // With contests an area has only the groups of its own.
-    let has_own_groups =
+    let has_contest_groups =
         rules.has_contests() && listed_rows.is_sorted_by(|one, next| one.group < next.group);
-    if !listed_rows.is_empty() && !has_all_groups && !has_own_groups {
+    if !listed_rows.is_empty() && !has_all_groups && !has_contest_groups {
         let column = Column::Field(Field::Units);
         let what = format!("the {basis} rows are not those of the groups, ascending");
         return Err(inconsistency(format, Key { place, column }, &what));

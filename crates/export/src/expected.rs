@@ -320,9 +320,9 @@ impl<'a> ExpectedValues<'a> {
             self.add_field(place, Field::ContestUnits, ids);
         }
         for group in contest_rules.groups() {
-            let id = contest_rules.whole_group(&group.id);
-            if let Some(whole_group) = publication.rules.group(&id) {
-                let place = Level::Group.with_id(whole_group.id.as_str());
+            let row_id = contest_rules.whole_group(&group.id);
+            if let Some(row_group) = publication.rules.group(&row_id) {
+                let place = Level::Group.with_id(row_group.id.as_str());
                 self.add_field(place, Field::Name, group.name.as_str());
             }
         }

@@ -154,8 +154,8 @@ impl<'a> Page<'a> {
             };
             let unit_changes = units.entry(&row.unit).or_default();
             for (leaf, time) in leaves {
-                let mut known = unit_changes.iter();
-                if !known.any(|(other, kind, _)| other == leaf && kind.changes_pool()) {
+                let mut logged_changes = unit_changes.iter();
+                if !logged_changes.any(|(other, kind, _)| other == leaf && kind.changes_pool()) {
                     unit_changes.push((*leaf, ChangeKind::PoolMoved, *time));
                 }
             }

@@ -38,11 +38,11 @@ impl Publication {
         };
         let rules = Arc::unwrap_or_clone(night.rules);
         // A count has nothing to recompute.
-        let bases = night
+        let results_by_basis = night
             .results
             .iter()
             .filter(|it| it.basis != Basis::Recomputed || rules.award().is_some());
-        let national = bases.filter_map(|results| {
+        let national = results_by_basis.filter_map(|results| {
             let delegates = caucus::national(&rules, results)?;
             Some((results.basis, national_rows(&rules, &delegates)))
         });

@@ -91,14 +91,14 @@ impl Night {
             results = sums.collect::<Result<_, _>>()?;
         }
         let units = if with_units {
-            let worth = Worth {
+            let sde_calculator = Worth {
                 roster: Arc::clone(&roster),
                 rules: Arc::clone(&rules),
                 totals: view.totals(Basis::Reported)?,
             };
             let units = roster.units();
             let units = units.filter_map(|unit| view.unit(&unit.id).transpose());
-            let units = units.map(|unit| Ok(NightUnit::of(unit?, &worth, shown)));
+            let units = units.map(|unit| Ok(NightUnit::of(unit?, &sde_calculator, shown)));
             Some(units.collect::<Result<_, _>>()?)
         } else {
             None
@@ -144,7 +144,7 @@ impl Night {
 
 impl NightUnit {
     /// A recorded unit, without figures that may not be shown.
-    pub fn of(unit_view: UnitView, worth: &Worth, shown: Shown) -> Self {
+    pub fn of(unit_view: UnitView, sde_calculator: &Worth, shown: Shown) -> Self {
         let UnitView {
             unit,
             standing,
@@ -159,10 +159,17 @@ impl NightUnit {
         let may_show = shown == Shown::Everything || release == Release::Released;
         let sheet = unit_view.worksheet.zip(unit_view.recomputed);
         let figures = sheet.filter(|_| may_show).map(|(worksheet, recomputed)| {
-            let recomputed_sheet = worth.by_rules(&worksheet, &recomputed);
-            let rules = worth.rules.of_unit(&unit);
-            let sdes_of =
-                |sheet| caucus::unit_sdes(&unit, sheet, &worth.totals, &worth.roster, rules);
+            let recomputed_sheet = sde_calculator.by_rules(&worksheet, &recomputed);
+            let rules = sde_calculator.rules.of_unit(&unit);
+            let sdes_of = |sheet| {
+                caucus::unit_sdes(
+                    &unit,
+                    sheet,
+                    &sde_calculator.totals,
+                    &sde_calculator.roster,
+                    rules,
+                )
+            };
             Box::new(Figures {
                 sde: sdes_of(&worksheet),
                 recomputed_sde: sdes_of(&recomputed_sheet),

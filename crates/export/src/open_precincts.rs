@@ -147,6 +147,7 @@ pub(crate) fn current_sheet<T: Tables>(
     unit: &UnitId,
     rules: &Rules,
 ) -> Result<Option<Worksheet>, Fault> {
-    let sheet = view.head(unit)?.map(|head| view.figures_of(&head));
+    let current_report = view.head(unit)?;
+    let sheet = current_report.map(|report| view.figures_of(&report));
     Ok(sheet.transpose()?.flatten().and_then(|it| it.part(rules)))
 }

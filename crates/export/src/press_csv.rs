@@ -144,19 +144,19 @@ fn extra_cells(
 fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
     let (rules, form) = (&publication.rules, publication.rules.form());
     let id_and_name = |column: &Column| (column.id, column.name.clone());
-    let ranking = match rules.award() {
+    let total_column = match rules.award() {
         Some(_) => Some((ColumnId::SDE, "State delegates".to_owned())),
         None if form.result().columns().count() > 1 => Some((TOTAL_COLUMN, "Total".to_owned())),
         None => None,
     };
-    let room = form.room().iter().map(|column| FigureColumn {
+    let sheet_wide_columns = form.room().iter().map(|column| FigureColumn {
         heading: as_text(&column.name),
         column: column.id,
         group: None,
     });
     let name =
         |group: &Group| caucus::marked_name(&group.name, publication.withdrawn.contains(&group.id));
-    let columns = ranking
+    let columns = total_column
         .into_iter()
         .chain(form.columns().iter().map(id_and_name));
     let group_columns = columns.flat_map(|(column, title)| {
@@ -166,7 +166,7 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
             group: Some(&group.id),
         })
     });
-    room.chain(group_columns).collect()
+    sheet_wide_columns.chain(group_columns).collect()
 }
 
 /// Stands for the sum that ranks the groups of a count. A count has no equivalents, so their id is free.
@@ -262,8 +262,8 @@ fn unit_row(
         },
         (Some(it), group) => it.worksheet.number(column.column, group).to_string(),
     });
-    let is_marked = shown.is_some() && is_impossible(unit, row);
-    let note = if is_marked {
+    let has_warning = shown.is_some() && is_impossible(unit, row);
+    let note = if has_warning {
         "These figures cannot be right"
     } else {
         ""

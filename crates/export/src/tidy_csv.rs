@@ -168,7 +168,7 @@ fn area_row<'a>(
 
 /// The figures of a unit: those of the room, then group by group.
 fn sheet_figures<'a>(rules: &'a Rules, figures: &Figures) -> Vec<Figure<'a>> {
-    let room = rules.form().room().iter().map(|column| {
+    let sheet_wide = rules.form().room().iter().map(|column| {
         let number = figures.worksheet.number(column.id, None).to_string();
         (Basis::Reported, "", column.id.as_str().into(), number)
     });
@@ -179,13 +179,13 @@ fn sheet_figures<'a>(rules: &'a Rules, figures: &Figures) -> Vec<Figure<'a>> {
     let groups = rules.groups().iter();
     let groups = groups
         .flat_map(|group| group_figures(group.id.as_str(), unit_cells(rules, figures, &group.id)));
-    room.chain(undecided).chain(groups).collect()
+    sheet_wide.chain(undecided).chain(groups).collect()
 }
 
 /// Cells as figures of a group.
 fn group_figures(group: &str, cells: Vec<Cell>) -> impl Iterator<Item = Figure<'_>> {
     let cells = cells.into_iter();
-    cells.map(move |(basis, set, figure)| (basis, group, set.to_string().into(), figure))
+    cells.map(move |(basis, column, figure)| (basis, group, column.to_string().into(), figure))
 }
 
 /// Writes a row for each figure. If there are none, writes one row without a figure.
@@ -197,8 +197,8 @@ fn write_rows<'a>(
     if figures.is_empty() {
         return table.serialize(row);
     }
-    for (basis, group, set, figure) in figures {
-        (row.basis, row.group, row.set) = (basis.as_str(), group, set);
+    for (basis, group, column, figure) in figures {
+        (row.basis, row.group, row.set) = (basis.as_str(), group, column);
         row.figure = figure;
         table.serialize(&row)?;
     }

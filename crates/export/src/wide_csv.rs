@@ -81,8 +81,8 @@ fn figure_headings(rules: &Rules) -> Vec<String> {
     if rules.award().is_some() {
         headings.push("undecided".to_owned());
         group_headings.push("sde".to_owned());
-        let result = form.result().columns();
-        group_headings.extend(result.map(|column| format!("recomputed {column}")));
+        let result_columns = form.result().columns();
+        group_headings.extend(result_columns.map(|column| format!("recomputed {column}")));
         group_headings.push("recomputed sde".to_owned());
     }
     for group in rules.groups() {
@@ -93,11 +93,12 @@ fn figure_headings(rules: &Rules) -> Vec<String> {
 
 fn figure_cells(rules: &Rules, figures: &Figures) -> Vec<String> {
     let number = |column: &Column| figures.worksheet.number(column.id, None).to_string();
-    let room = rules.form().room().iter().map(number);
+    let sheet_wide = rules.form().room().iter().map(number);
     let undecided = rules.award().map(|_| figures.recomputed.undecided);
     let groups = rules.groups().iter();
     let groups = groups.flat_map(|group| unit_cells(rules, figures, &group.id));
-    room.chain(undecided.map(|it| it.to_string()))
+    sheet_wide
+        .chain(undecided.map(|it| it.to_string()))
         .chain(groups.map(|(.., figure)| figure))
         .collect()
 }

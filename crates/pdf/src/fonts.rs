@@ -61,7 +61,7 @@ impl Fonts {
 
     /// The characters of a text that no font has.
     pub(crate) fn missing_letters(&self, text: &str) -> Vec<char> {
-        if is_standard(text) {
+        if fits_standard_fonts(text) {
             return Vec::new();
         }
         let mut missing: Vec<char> = text.chars().collect();
@@ -96,7 +96,7 @@ impl Fonts {
 
     /// The width of a text relative to the height of its type, if it needs an embedded font.
     pub(crate) fn width(&self, text: &str) -> Option<f32> {
-        if is_standard(text) {
+        if fits_standard_fonts(text) {
             return None;
         }
         // The bold font is the wider one.
@@ -115,7 +115,7 @@ impl Fonts {
 }
 
 /// Whether the standard fonts have all letters of a text. Wrapping asks this for every word, so ASCII is not looked up.
-fn is_standard(text: &str) -> bool {
+fn fits_standard_fonts(text: &str) -> bool {
     text.is_ascii() || windows_1252(&text.replace(|letter: char| letter.is_ascii(), "")).is_some()
 }
 

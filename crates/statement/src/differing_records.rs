@@ -103,7 +103,7 @@ impl DifferingRecords {
             ("Settled by", 6),
         ];
         let columns = columns
-            .map(|(name, shares)| Column::Text(name.to_owned(), shares))
+            .map(|(name, relative_width)| Column::Text(name.to_owned(), relative_width))
             .into();
         let heading =
             Block::Heading("Signed records that differ from the figures that count".to_owned());

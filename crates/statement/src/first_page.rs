@@ -12,11 +12,11 @@ use crate::differing_records::DifferingRecords;
 use crate::history::History;
 use crate::source::{Contest, Source};
 
-/// `corrected` are the outcomes after a correction.
-pub(crate) fn outcome_section(source: &Source<'_>, corrected: &[Announcement]) -> [Block; 2] {
+/// `new_outcomes` are the outcomes after a correction.
+pub(crate) fn outcome_section(source: &Source<'_>, new_outcomes: &[Announcement]) -> [Block; 2] {
     let rows = source.contests.iter().map(|contest| {
         let (announcement, winners) = (&contest.announcement, contest.ranking.winners());
-        let update = corrected.iter().find(|it| it.contest == announcement.contest);
+        let update = new_outcomes.iter().find(|it| it.contest == announcement.contest);
         let correction = update
             .map(Announcement::correction)
             .filter(|it| !it.is_empty());

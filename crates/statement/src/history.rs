@@ -71,19 +71,19 @@ impl History {
     }
 
     pub(crate) fn tables(self) -> Vec<Block> {
-        let lists = [
+        let tables = [
             (
                 "Changes of the election before the close",
                 self.before_close,
             ),
             ("What happened after the close", self.after_close),
         ];
-        let lists = lists.into_iter().filter(|(_, rows)| !rows.is_empty());
-        let blocks = lists.flat_map(|(heading, mut rows)| {
+        let tables = tables.into_iter().filter(|(_, rows)| !rows.is_empty());
+        let blocks = tables.flat_map(|(heading, mut rows)| {
             rows.reverse();
             let columns = [("Signed", 3), ("Entry", 1), ("Event", 10)];
             let columns = columns
-                .map(|(name, shares)| Column::Text(name.to_owned(), shares))
+                .map(|(name, relative_width)| Column::Text(name.to_owned(), relative_width))
                 .into();
             [
                 Block::Heading(heading.to_owned()),

@@ -171,11 +171,11 @@ fn footnotes(source: &Source<'_>, contest: &Contest<'_>, totals: &[ResultRow]) -
             "{included} of {units} precincts with this contest have reported"
         ));
     }
-    let room_rows = totals.iter().filter(|row| row.group.is_none());
-    let numbers = room_rows.flat_map(|it| &it.numbers);
-    let room = rules.form().room().iter().zip(numbers);
-    let room = room.filter(|(it, _)| rules.has_total_of(it.id));
-    notes.extend(room.map(|(it, number)| format!("{}: {}", it.name, with_commas(number))));
+    let sheet_wide_rows = totals.iter().filter(|row| row.group.is_none());
+    let numbers = sheet_wide_rows.flat_map(|it| &it.numbers);
+    let sheet_wide = rules.form().room().iter().zip(numbers);
+    let sheet_wide = sheet_wide.filter(|(it, _)| rules.has_total_of(it.id));
+    notes.extend(sheet_wide.map(|(it, number)| format!("{}: {}", it.name, with_commas(number))));
     if rules.is_split() {
         notes.push(
             "In some precincts only some voters had this contest, so its number of ballots is not known"
@@ -218,7 +218,7 @@ pub(crate) fn area_tables(
 ) -> Vec<Block> {
     let (night, mut blocks) = (&source.night, Vec::new());
     let is_large = night.roster.precincts().count() > MAX_PRECINCTS && source.is_multi_area;
-    let mut has_marks = false;
+    let mut has_asterisks = false;
     for contest in &source.contests {
         let roster = night.roster.part(&night.rules, contest.summary.rules());
         let counties = counties(&roster, &contest.summary);
@@ -240,11 +240,11 @@ pub(crate) fn area_tables(
         };
         let precincts: Vec<NamedSums> = units.map(precinct).collect();
         if (lists_precincts || !is_large) && precincts.len() > 1 {
-            has_marks |= !marked_units.is_empty();
+            has_asterisks |= !marked_units.is_empty();
             blocks.extend(place_tables("Precinct", contest, &precincts));
         }
     }
-    let note = has_marks
+    let note = has_asterisks
         .then_some("* A signed record of this precinct differs from the figures that count.");
     let advice = (is_large && !lists_precincts)
         .then_some("With --precincts, the command at the end also prints each precinct.");
@@ -258,14 +258,18 @@ fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<
     let (rules, lines) = (contest.summary.rules(), contest.ranking.lines());
     let statewide = contest.summary.results().map(|it| it.statewide.clone());
     let total = ("Total".to_owned(), statewide.unwrap_or_default());
-    let (figures, room) = match rules.award() {
+    let (figures, sheet_wide) = match rules.award() {
         Some(_) => (Figure::all(rules), &[][..]),
         None => (vec![Figure::Result], rules.form().room()),
     };
-    let room = room.iter().enumerate();
-    let room = room.filter(|(_, it)| rules.has_total_of(it.id));
-    let room_names = room.clone().map(|(_, it)| it.name.clone());
-    let headings: Vec<String> = lines.iter().map(line_name).chain(room_names).collect();
+    let sheet_wide = sheet_wide.iter().enumerate();
+    let sheet_wide = sheet_wide.filter(|(_, it)| rules.has_total_of(it.id));
+    let sheet_wide_names = sheet_wide.clone().map(|(_, it)| it.name.clone());
+    let headings: Vec<String> = lines
+        .iter()
+        .map(line_name)
+        .chain(sheet_wide_names)
+        .collect();
     let mut blocks = Vec::new();
     for figure in figures {
         let mut heading = vec![format!("By {}", noun.to_lowercase())];
@@ -273,14 +277,14 @@ fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<
         heading.extend(rules.award().map(|_| figure.name()));
         blocks.push(Block::Heading(heading.join(": ")));
         let numbers = |rows: &[ResultRow]| -> Vec<String> {
-            let room_row = rows.iter().find(|it| it.group.is_none());
-            let room_cells = room.clone().map(|(index, _)| {
-                room_row
+            let sheet_wide_row = rows.iter().find(|it| it.group.is_none());
+            let sheet_wide_cells = sheet_wide.clone().map(|(index, _)| {
+                sheet_wide_row
                     .and_then(|it| it.numbers.get(index))
                     .map_or_else(|| "-".to_owned(), with_commas)
             });
             let cells = lines.iter().map(|line| figure.cell_text(rules, rows, line));
-            cells.chain(room_cells).collect()
+            cells.chain(sheet_wide_cells).collect()
         };
         let all_rows = places.iter().map(|it| (false, it)).chain([(true, &total)]);
         let all_rows: Vec<_> = all_rows
@@ -352,12 +356,12 @@ fn line_name(line: &Line) -> String {
 
 fn table(
     name_heading: &str,
-    numbers: impl Iterator<Item = String>,
+    headings: impl Iterator<Item = String>,
     rows: impl Iterator<Item = (bool, Vec<String>)>,
 ) -> Block {
     Block::TableWithBold {
         columns: once(Column::Text(name_heading.to_owned(), 2))
-            .chain(numbers.map(Column::Numbers))
+            .chain(headings.map(Column::Numbers))
             .collect(),
         rows: rows.collect(),
     }

@@ -198,8 +198,8 @@ impl Source {
     async fn reopen(&self, known: &Election) -> Result<Option<Election>, StartFailure> {
         match self {
             Source::Folder(_) => {
-                let pin = Fingerprint::of(*known.genesis());
-                self.open(pin).await.map(Some)
+                let fingerprint = Fingerprint::of(*known.genesis());
+                self.open(fingerprint).await.map(Some)
             }
             Source::Nodes(connections) => {
                 let newer = bundle::fetch_newer(connections, known).await?;

@@ -43,7 +43,7 @@ const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 struct Service<D> {
     keeper: Mutex<Keeper<D>>,
-    pin: Box<dyn Pin>,
+    followed_log: Box<dyn Pin>,
     now: Box<dyn Fn() -> UnixSeconds + Send + Sync>,
     permits: Semaphore,
     status_counts: Mutex<BTreeMap<u16, u64>>,
@@ -52,7 +52,7 @@ struct Service<D> {
 type SharedService<D> = Arc<Service<D>>;
 
 /// The paths of this witness.
-pub fn router<D, P, C>(keeper: Keeper<D>, pin: P, clock: C) -> Router
+pub fn router<D, P, C>(keeper: Keeper<D>, followed_log: P, clock: C) -> Router
 where
     D: Disk + Send + 'static,
     P: Pin,
@@ -60,7 +60,7 @@ where
 {
     let service = Arc::new(Service {
         keeper: Mutex::new(keeper),
-        pin: Box::new(pin),
+        followed_log: Box::new(followed_log),
         now: Box::new(move || clock.unix()),
         permits: Semaphore::new(MAX_BODIES),
         status_counts: Mutex::default(),
@@ -99,7 +99,7 @@ async fn add_checkpoint<D: Disk + Send + 'static>(
                     // Blocking thread: the disk is flushed before the answer.
                     let task = tokio::task::spawn_blocking(move || {
                         let now = (service.now)();
-                        lock(&service.keeper).add_checkpoint(&*service.pin, &body, now)
+                        lock(&service.keeper).add_checkpoint(&*service.followed_log, &body, now)
                     });
                     task.await.map_or_else(
                         |_| text_response(StatusCode::INTERNAL_SERVER_ERROR, "not checked"),
@@ -134,9 +134,9 @@ fn to_response(answer: Answer) -> Response {
 
 async fn checkpoint<D: Disk>(
     State(service): State<SharedService<D>>,
-    Path(log): Path<String>,
+    Path(origin_hash): Path<String>,
 ) -> Response {
-    if log != merkle::sha256(service.pin.origin().as_str().as_bytes()).to_hex() {
+    if origin_hash != merkle::sha256(service.followed_log.origin().as_str().as_bytes()).to_hex() {
         return text_response(StatusCode::NOT_FOUND, "unknown log");
     }
     let newest = lock(&service.keeper).memory().newest().cloned();

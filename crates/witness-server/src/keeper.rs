@@ -56,7 +56,7 @@ impl<D: Disk> Keeper<D> {
     /// Answers the body of one request for a checkpoint.
     pub fn add_checkpoint(
         &mut self,
-        pin: &(impl Pin + ?Sized),
+        followed_log: &(impl Pin + ?Sized),
         body: &[u8],
         now: UnixSeconds,
     ) -> Answer {
@@ -68,7 +68,7 @@ impl<D: Disk> Keeper<D> {
             Err(error) => return Answer::Malformed(error),
         };
         let signed = &request.checkpoint;
-        let Some(rules) = pin.judge(signed.checkpoint()) else {
+        let Some(rules) = followed_log.judge(signed.checkpoint()) else {
             return Answer::Declined(Decline::UnknownOrigin);
         };
         if self.is_memory_stale(signed) {

@@ -124,10 +124,10 @@ impl<D: Disk> Memory<D> {
         let key =
             CosignerKey::from_secret_text(&key).map_err(|_| MemoryError::Damaged { file: KEY })?;
         let text = read_text(&disk, IDENTITY)?.ok_or(MemoryError::Lost { missing: IDENTITY })?;
-        let (log, signed) =
+        let (stored_origin, signed) =
             read_identity(&text, &key).ok_or(MemoryError::Damaged { file: IDENTITY })?;
-        if log != *origin {
-            return Err(MemoryError::OtherLog(log.to_string()));
+        if stored_origin != *origin {
+            return Err(MemoryError::OtherLog(stored_origin.to_string()));
         }
         let newest = match read_if_any(&disk, CHECKPOINT)? {
             None => None,
@@ -151,7 +151,7 @@ impl<D: Disk> Memory<D> {
         Ok(Self {
             disk,
             key,
-            origin: log,
+            origin: stored_origin,
             newest,
             lock: None,
         })

@@ -79,7 +79,7 @@ enum OpenCause {
 /// The precincts of one area.
 struct AreaUnits<'u> {
     by_id: BTreeMap<&'u UnitId, &'u UnitRecords>,
-    open: &'u OpenPrecincts,
+    open_precincts: &'u OpenPrecincts,
 }
 
 /// The outlook of one count.
@@ -123,7 +123,7 @@ pub(super) fn area_outlooks<T: Tables>(
     summary: &Summary,
     units: &[&UnitRecords],
 ) -> Result<AreaOutlooks, Fault> {
-    let (rules, open) = (summary.rules(), OpenPrecincts::read(view, summary)?);
+    let (rules, open_precincts) = (summary.rules(), OpenPrecincts::read(view, summary)?);
     let sheets = units.iter();
     let sheets = sheets.map(|unit| unit.unit_view.worksheet.as_ref()?.part(rules));
     let sheets: Vec<Option<Worksheet>> = sheets.collect();
@@ -134,20 +134,23 @@ pub(super) fn area_outlooks<T: Tables>(
         districts: Vec::new(),
         can_change: false,
     };
-    for prospect in &open.prospects(summary, states)? {
+    for prospect in &open_precincts.prospects(summary, states)? {
         let by_id = units
             .iter()
             .map(|it| (&it.unit_view.unit.id, *it))
             .collect();
-        let mut area_units = AreaUnits { by_id, open: &open };
+        let mut area_units = AreaUnits {
+            by_id,
+            open_precincts: &open_precincts,
+        };
         match &prospect.outlook.contest {
             OutlookArea::Statewide => {
                 let ranking = summary.ranking();
                 let headline = ranking
                     .as_ref()
                     .map(|it| Announcement::text_without_outlook(view, summary, it));
-                let result = ranking.zip(headline.transpose()?);
-                areas.statewide = Lead::new(rules, result, prospect, &area_units);
+                let ranking_and_headline = ranking.zip(headline.transpose()?);
+                areas.statewide = Lead::new(rules, ranking_and_headline, prospect, &area_units);
                 areas.can_change = prospect.can_change;
             }
             OutlookArea::District(id) => {
@@ -195,7 +198,7 @@ impl Lead {
 
     fn new(
         rules: &Rules,
-        result: Option<(Ranking, String)>,
+        ranking_and_headline: Option<(Ranking, String)>,
         prospect: &Prospect,
         units: &AreaUnits<'_>,
     ) -> Self {
@@ -205,7 +208,9 @@ impl Lead {
         if reported.clone().next().is_none() {
             return Self::without_leader("No precinct has reported.");
         }
-        let Some((ranking, headline)) = result.filter(|_| reported.any(|it| it.is_shown)) else {
+        let Some((ranking, headline)) =
+            ranking_and_headline.filter(|_| reported.any(|it| it.is_shown))
+        else {
             return Self::without_leader("No figures are published.");
         };
         let (leaders, margin) = ranking.first();
@@ -271,7 +276,8 @@ fn verdict(prospect: &Prospect, units: &AreaUnits<'_>) -> String {
 fn causes(outlook: &Outlook, units: &AreaUnits<'_>) -> Vec<String> {
     let mut counts: BTreeMap<OpenCause, u64> = BTreeMap::new();
     for question in &outlook.questions {
-        let is_contradicted = units.open.reason(&question.unit) == Some(OpenReason::Contradicted);
+        let is_contradicted =
+            units.open_precincts.reason(&question.unit) == Some(OpenReason::Contradicted);
         let unit = units.by_id.get(&question.unit).filter(|_| !is_contradicted);
         let cause = unit.map_or(OpenCause::Contradiction, |unit| {
             OpenCause::from_unit(unit, question.kind)

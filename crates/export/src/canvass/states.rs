@@ -23,8 +23,8 @@ impl PaperStates {
             return Ok(());
         };
         let mut changed = BTreeSet::new();
-        let leaves = usize::try_from(size - self.size).unwrap_or(usize::MAX);
-        if leaves > self.states.len() {
+        let new_leaf_count = usize::try_from(size - self.size).unwrap_or(usize::MAX);
+        if new_leaf_count > self.states.len() {
             // Reading every unit costs less than reading so many leaves.
             self.states.clear();
         } else {

@@ -98,7 +98,7 @@ struct GroupRow<'a> {
     #[serde(flatten)]
     numbers: Numbers,
     #[serde(flatten)]
-    worth: Option<Equivalents>,
+    equivalents: Option<Equivalents>,
     /// For a unit, the award that the rules give.
     #[serde(skip_serializing_if = "Option::is_none")]
     recomputed: Option<RecomputedRow>,
@@ -114,7 +114,7 @@ struct RecomputedRow {
     #[serde(flatten)]
     numbers: Numbers,
     #[serde(flatten)]
-    worth: Equivalents,
+    equivalents: Equivalents,
 }
 
 /// The worth of a group's delegates.
@@ -182,7 +182,7 @@ struct HeadRow {
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "FeedFigures"))]
 struct UnitFigures<'a> {
     #[serde(flatten)]
-    room: Numbers,
+    sheet_wide: Numbers,
     #[serde(skip_serializing_if = "Option::is_none")]
     undecided: Option<u64>,
     groups: Vec<GroupRow<'a>>,
@@ -296,7 +296,7 @@ fn sum_row<'a>(rules: &Rules, row: &'a ResultRow) -> GroupRow<'a> {
     GroupRow {
         group: row.group.as_ref().map(GroupId::as_str),
         numbers: Numbers(columns.zip(row.numbers.iter().copied()).collect()),
-        worth: rules.award().map(|_| Equivalents {
+        equivalents: rules.award().map(|_| Equivalents {
             sde: Decimal(row.sde.decimal(4)),
             sde_exact: row.sde.exact(),
         }),
@@ -336,7 +336,7 @@ fn head_row(head: &Head) -> HeadRow {
 fn unit_figures<'a>(rules: &'a Rules, figures: &Figures) -> UnitFigures<'a> {
     let groups = rules.groups().iter();
     UnitFigures {
-        room: numbers(rules.form().room(), figures, Basis::Reported, None, rules),
+        sheet_wide: numbers(rules.form().room(), figures, Basis::Reported, None, rules),
         undecided: rules.award().map(|_| figures.recomputed.undecided.get()),
         groups: groups
             .map(|group| group_row(rules, figures, &group.id))
@@ -345,7 +345,7 @@ fn unit_figures<'a>(rules: &'a Rules, figures: &Figures) -> UnitFigures<'a> {
 }
 
 fn group_row<'a>(rules: &Rules, figures: &Figures, group: &'a GroupId) -> GroupRow<'a> {
-    let worth = |sdes| {
+    let equivalents = |sdes| {
         rules.award().map(|_| Equivalents {
             sde: Decimal(sde_decimal(sdes, group)),
             sde_exact: sde_fraction(sdes, group),
@@ -353,14 +353,20 @@ fn group_row<'a>(rules: &Rules, figures: &Figures, group: &'a GroupId) -> GroupR
     };
     let form = rules.form();
     let is_result = |column: &&Column| form.result().columns().eq([column.id]);
-    let result: Vec<Column> = form.columns().iter().filter(is_result).cloned().collect();
+    let result_columns: Vec<Column> = form.columns().iter().filter(is_result).cloned().collect();
     GroupRow {
         group: Some(group.as_str()),
         numbers: numbers(form.columns(), figures, Basis::Reported, Some(group), rules),
-        worth: worth(&figures.sde),
-        recomputed: worth(&figures.recomputed_sde).map(|worth| RecomputedRow {
-            numbers: numbers(&result, figures, Basis::Recomputed, Some(group), rules),
-            worth,
+        equivalents: equivalents(&figures.sde),
+        recomputed: equivalents(&figures.recomputed_sde).map(|equivalents| RecomputedRow {
+            numbers: numbers(
+                &result_columns,
+                figures,
+                Basis::Recomputed,
+                Some(group),
+                rules,
+            ),
+            equivalents,
         }),
     }
 }

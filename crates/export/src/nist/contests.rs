@@ -49,7 +49,7 @@ impl<'a> Contest<'a> {
     }
 
     /// The id that a group has in the publication.
-    fn id_of(&self, group: &Group) -> GroupId {
+    fn row_id(&self, group: &Group) -> GroupId {
         match self.heading() {
             Some(_) => self.rules.whole_group(&group.id),
             None => group.id.clone(),
@@ -88,16 +88,16 @@ impl<'a> Contest<'a> {
         let withdrawn = &self.publication.withdrawn;
         let winners = supplement.certified_winners(&self.publication.rules, self.rules);
         let candidate = |group: &'a Group| OutputCandidate {
-            id: format!("cand-{}", self.id_of(group)),
+            id: format!("cand-{}", self.row_id(group)),
             ballot_name: text(&group.name),
             // These groups are not people, so they are no party's candidates.
             party_id: (group.id.can_lead()
                 && !matches!(group.id.as_str(), "other" | "uncommitted"))
             .then_some(PARTY_ID),
             pre_election_status: withdrawn
-                .contains(&self.id_of(group))
+                .contains(&self.row_id(group))
                 .then_some("withdrawn"),
-            post_election_status: winners.contains(&self.id_of(group)).then_some("winner"),
+            post_election_status: winners.contains(&self.row_id(group)).then_some("winner"),
         };
         self.rules.groups().iter().map(candidate).collect()
     }
@@ -139,7 +139,7 @@ impl<'a> Contest<'a> {
     }
 
     fn selection(&self, areas: &[Area<'_>], group: &'a Group) -> OutputSelection<'a> {
-        let (id, is_answer) = (self.id_of(group), self.rules.is_question());
+        let (id, is_answer) = (self.row_id(group), self.rules.is_question());
         OutputSelection {
             class: if is_answer {
                 "ElectionResults.BallotMeasureSelection"
@@ -196,10 +196,11 @@ fn variation(method: Method, has_candidates: bool) -> Option<&'static str> {
             "plurality"
         });
     };
-    let is_usual = method.seats() == 1 && !threshold.is_inclusive && threshold.base == Base::Votes;
+    let is_simple_majority =
+        method.seats() == 1 && !threshold.is_inclusive && threshold.base == Base::Votes;
     match (u128::from(threshold.share.numerator()) * 2).cmp(&threshold.share.denominator().into()) {
         Ordering::Greater if !has_candidates => Some("super-majority"),
-        Ordering::Equal if is_usual || !has_candidates => Some("majority"),
+        Ordering::Equal if is_simple_majority || !has_candidates => Some("majority"),
         Ordering::Greater | Ordering::Equal | Ordering::Less => None,
     }
 }

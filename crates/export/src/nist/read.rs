@@ -167,17 +167,17 @@ impl ValueChecker<'_, '_> {
         }
         for ballots in &election.ballot_counts {
             let place = parse_gp_id(&ballots.gp_unit_id)?;
-            let cast = match ballots.r#type.as_str() {
+            let count_name = match ballots.r#type.as_str() {
                 "total" => BALLOTS,
                 EARLY => EARLY,
                 _ => &ballots.other_type,
             };
-            let (row, cast) = cast.split_once('.').unwrap_or(("", cast));
-            if cast == REJECTED && ballots.ballots_cast.is_some() {
+            let (row, count_name) = count_name.split_once('.').unwrap_or(("", count_name));
+            if count_name == REJECTED && ballots.ballots_cast.is_some() {
                 return Err(unexpected(&ballots.other_type));
             }
             for (name, number) in [
-                (cast, ballots.ballots_cast),
+                (count_name, ballots.ballots_cast),
                 (REJECTED, ballots.ballots_rejected),
             ] {
                 let column = row_column(row, name)?;

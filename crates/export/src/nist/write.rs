@@ -29,7 +29,7 @@ pub(crate) fn write(
 ) -> Result<Vec<u8>, serde_json::Error> {
     let (areas, contests) = (areas(publication), Contest::all(publication));
     let state_counts = areas.first().map(|area| area.counts).unwrap_or_default();
-    let registered = BTreeMap::from_iter(room_numbers(publication, &areas, REGISTERED));
+    let registered = BTreeMap::from_iter(sheet_wide_numbers(publication, &areas, REGISTERED));
     let (prefix, test_type) = match publication.mode {
         Mode::Live => ("", None),
         Mode::Rehearsal => (REHEARSAL_PREFIX, Some("rehearsal")),
@@ -97,7 +97,7 @@ fn count_marked(publication: &Publication, mark: Mark) -> usize {
 }
 
 fn notes(publication: &Publication) -> String {
-    let sets = publication.rules.award().map_or("", |_| {
+    let data_sets_note = publication.rules.award().map_or("", |_| {
         "; three sets of data: first-alignment and final-alignment are people, \
          state-delegate-equivalents are rounded to four decimals from exact sums, and \
          county-delegates are what they are made of; none of them is a total of the others"
@@ -107,7 +107,7 @@ fn notes(publication: &Publication) -> String {
     });
     format!(
         "log_size={}; log_root_sha256={}; corrected_units={}; recounted_units={}; counts are as \
-         reported{sets}{certified}",
+         reported{data_sets_note}{certified}",
         publication.log.size,
         publication.log.root.to_hex(),
         count_marked(publication, Mark::Corrected),
@@ -274,7 +274,7 @@ fn election<'a>(
 
 /// The numbers of the room for the released units, and their sums for areas.
 fn ballot_counts(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBallotCounts> {
-    let numbers = |name| room_numbers(publication, areas, name);
+    let numbers = |name| sheet_wide_numbers(publication, areas, name);
     let mut totals: BTreeMap<String, (Option<u64>, Option<u64>)> = BTreeMap::new();
     for (place, cast) in numbers(BALLOTS) {
         totals.entry(place).or_default().0 = Some(cast);
@@ -291,8 +291,8 @@ fn ballot_counts(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBal
             ballots_cast: cast,
             ballots_rejected: rejected,
         });
-    let room = publication.rules.form().room().iter();
-    let other_counts = room.map(|column| column.id.as_str());
+    let sheet_wide_columns = publication.rules.form().room().iter();
+    let other_counts = sheet_wide_columns.map(|column| column.id.as_str());
     let other_counts = other_counts.filter(|name| ![BALLOTS, REJECTED, REGISTERED].contains(name));
     let other_counts = other_counts.map(|name| (name.to_owned(), numbers(name)));
     let other_counts = other_counts.chain(contest_numbers(publication, areas));
@@ -329,9 +329,13 @@ fn contest_numbers(
 }
 
 /// A number of the room for areas and units, by their ids. Empty if the form does not have it.
-fn room_numbers(publication: &Publication, areas: &[Area<'_>], name: &str) -> Vec<(String, u64)> {
-    let mut room = publication.rules.form().room().iter();
-    let Some(column) = room.find(|column| column.id.as_str() == name) else {
+fn sheet_wide_numbers(
+    publication: &Publication,
+    areas: &[Area<'_>],
+    name: &str,
+) -> Vec<(String, u64)> {
+    let mut sheet_wide_columns = publication.rules.form().room().iter();
+    let Some(column) = sheet_wide_columns.find(|column| column.id.as_str() == name) else {
         return Vec::new();
     };
     cell_numbers(publication, areas, &Cell::total(column.id))

@@ -96,9 +96,9 @@ impl Palette {
         let mut ranked: Vec<_> = self.votes.iter().filter(|(_, it)| **it > 0).collect();
         ranked.sort_by_key(|(_, votes)| Reverse(**votes));
         for (group, _) in ranked.into_iter().take(leaders) {
-            let group = rules.whole_group(group);
-            if self.assigned.len() < MAX_COLOURS && !self.assigned.contains(&group) {
-                self.assigned.push(group);
+            let row_id = rules.whole_group(group);
+            if self.assigned.len() < MAX_COLOURS && !self.assigned.contains(&row_id) {
+                self.assigned.push(row_id);
             }
         }
     }

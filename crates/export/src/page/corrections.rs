@@ -24,9 +24,9 @@ struct FigureChange {
     time: u64,
     kind: ChangeKind,
     is_recount: bool,
-    is_first: bool,
+    is_first_report: bool,
     /// False if the leaf is about another unit with the same counts.
-    is_own_leaf: bool,
+    is_about_this_unit: bool,
     unit: UnitId,
     cells: Vec<Difference>,
 }
@@ -121,8 +121,8 @@ impl CorrectionLog {
             time,
             kind,
             is_recount: change.deeds.contains(&UnitEvent::Recounted),
-            is_first: before.is_none() && change.after.head.is_some(),
-            is_own_leaf: change.deeds != [UnitEvent::Compared],
+            is_first_report: before.is_none() && change.after.head.is_some(),
+            is_about_this_unit: change.deeds != [UnitEvent::Compared],
             unit: change.unit.clone(),
             cells: cells.unwrap_or_default(),
         }));
@@ -183,11 +183,12 @@ impl FigureChange {
         let county = unit.and_then(|unit| roster.county(unit.county()?));
         let is_released = view.released(&self.unit)? == Some(Release::Released);
         // A reason may contain figures. The reason for withholding figures is always shown.
-        let reason = if self.is_own_leaf && (is_released || self.kind == ChangeKind::Withheld) {
-            view.public_reason_of(self.leaf)?
-        } else {
-            None
-        };
+        let reason =
+            if self.is_about_this_unit && (is_released || self.kind == ChangeKind::Withheld) {
+                view.public_reason_of(self.leaf)?
+            } else {
+                None
+            };
         Ok(Change {
             leaf: self.leaf.get(),
             time: self.time,
@@ -196,7 +197,7 @@ impl FigureChange {
             county: county.map(|it| it.name.clone()).unwrap_or_default(),
             kind: self.kind.as_str(),
             recount: self.is_recount,
-            first: self.is_first,
+            first: self.is_first_report,
             settled: self.kind == ChangeKind::Held && view.standing(&self.unit)? != Standing::Held,
             reason: reason.map(|reason| reason.as_str().to_owned()),
             cells: match view.shared_rules()? {
@@ -245,9 +246,9 @@ fn cells_between<T: Tables>(
     })
 }
 
-fn is_listed(kind: ChangeKind, is_first: bool) -> bool {
+fn is_listed(kind: ChangeKind, is_first_report: bool) -> bool {
     match kind {
-        ChangeKind::Report => is_first,
+        ChangeKind::Report => is_first_report,
         ChangeKind::Correction
         | ChangeKind::Void
         | ChangeKind::Take
@@ -272,14 +273,14 @@ pub(super) fn in_order_of_paper(
     rules: &Rules,
     mut differences: Vec<Difference>,
 ) -> Vec<Difference> {
-    let mut rows = Vec::new();
+    let mut row_ids = Vec::new();
     for contest_rules in rules.parts() {
         let groups = contest_rules.groups().iter();
-        rows.extend(groups.map(|it| contest_rules.whole_group(&it.id)));
-        rows.extend(contest_rules.contest().map(|it| it.id.row()));
+        row_ids.extend(groups.map(|it| contest_rules.whole_group(&it.id)));
+        row_ids.extend(contest_rules.contest().map(|it| it.id.row()));
     }
-    let row = |id: &Option<GroupId>| rows.iter().position(|row| Some(row) == id.as_ref());
+    let position = |id: &Option<GroupId>| row_ids.iter().position(|row| Some(row) == id.as_ref());
     // The differences are sorted by column, so they are sorted by group here.
-    differences.sort_by_key(|difference| row(&difference.cell.group));
+    differences.sort_by_key(|difference| position(&difference.cell.group));
     differences
 }

@@ -273,11 +273,11 @@ impl DisputeLog {
 impl SignedAct {
     fn parse(entry: &[u8], index: LeafIndex, time: Option<u64>) -> Option<(Leaf, Self)> {
         let (leaf, note) = Leaf::parse_entry(entry).ok()?;
-        let (note, stated) = (note?, leaf.header()?.time.get());
+        let (note, signed_at) = (note?, leaf.header()?.time.get());
         let signers = note.signatures().iter();
         let act = Self {
             leaf: index.get(),
-            time: time.unwrap_or(stated),
+            time: time.unwrap_or(signed_at),
             by: signers.map(|line| line.name.to_string()).collect(),
             reason: leaf.reason().map(ToString::to_string),
         };

@@ -67,7 +67,8 @@ impl Outcome {
     /// `None` if first place is the whole outcome.
     pub(super) fn new(rules: &Rules, ranking: &Ranking) -> Option<Self> {
         let method = ranking.method();
-        let threshold = method.needs().zip(ranking.threshold());
+        let threshold_rule = method.needs();
+        let threshold = threshold_rule.zip(ranking.threshold());
         let lines = ranking.lines().iter();
         (!method.is_plain()).then(|| Self {
             seats: method.seats(),

@@ -200,20 +200,22 @@ impl Precinct {
     /// The unit in the state that `view` shows, with all its contests. `None` if the roster never had it.
     pub fn read<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Option<Self>, Fault> {
         let view = &view.of_contest(None);
-        Worth::read(view)?.map_or(Ok(None), |worth| Self::read_with_worth(view, &worth, id))
+        Worth::read(view)?.map_or(Ok(None), |sde_calculator| {
+            Self::read_with_worth(view, &sde_calculator, id)
+        })
     }
 
-    /// As [`Self::read`], for a caller that reads many units. `view` and `worth` are those of the whole election.
+    /// As [`Self::read`], for a caller that reads many units. `view` and `sde_calculator` cover the whole election.
     pub fn read_with_worth<T: Tables>(
         view: &View<'_, T>,
-        worth: &Worth,
+        sde_calculator: &Worth,
         id: &UnitId,
     ) -> Result<Option<Self>, Fault> {
         let Some(unit_view) = view.unit(id)? else {
             return Ok(None);
         };
         let (reason, sheet) = match unit_view.release {
-            Release::Released => (None, PageSheet::read(view, worth, &unit_view)?),
+            Release::Released => (None, PageSheet::read(view, sde_calculator, &unit_view)?),
             Release::Withheld => {
                 let hold = view.gate(&Scope::Unit(id.clone()))?.by;
                 let reason = hold.map(|hold| view.public_reason_of(hold)).transpose()?;
@@ -222,14 +224,18 @@ impl Precinct {
         };
         let unit = &unit_view.unit;
         let paper = view.paper(unit)?;
-        let contests = worth.rules.of_unit(unit).parts().filter_map(Rules::contest);
+        let contests = sde_calculator
+            .rules
+            .of_unit(unit)
+            .parts()
+            .filter_map(Rules::contest);
         let is_shown = sheet.is_some() || unit_view.head.is_none();
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
             id: id.to_string(),
             name: unit.name.clone(),
             area: unit.kind.area().to_owned(),
-            area_name: area_name(&worth.roster, &worth.rules, unit).to_owned(),
+            area_name: area_name(&sde_calculator.roster, &sde_calculator.rules, unit).to_owned(),
             contests: contests.map(|it| it.name.clone()).collect(),
             state: state_word(unit_view.standing, unit_view.release),
             withheld_because: reason.map(|reason| reason.to_string()),
@@ -252,7 +258,7 @@ const fn state_word(standing: Standing, release: Release) -> &'static str {
 impl PageSheet {
     fn read<T: Tables>(
         view: &View<'_, T>,
-        worth: &Worth,
+        sde_calculator: &Worth,
         unit_view: &UnitView,
     ) -> Result<Option<Self>, Fault> {
         let (Some(worksheet), Some(source)) = (&unit_view.worksheet, &unit_view.source) else {
@@ -265,12 +271,15 @@ impl PageSheet {
             };
             (name, *number)
         });
-        let groups = worth.rules.groups().iter().map(|group| &group.id);
-        let recomputed = worth.rules.award().and(unit_view.recomputed.as_ref());
+        let groups = sde_calculator.rules.groups().iter().map(|group| &group.id);
+        let recomputed = sde_calculator
+            .rules
+            .award()
+            .and(unit_view.recomputed.as_ref());
         let by_rules = groups.filter_map(|id| Some((id.to_string(), recomputed?.by.get(id).get())));
-        let equivalents = recomputed.map(|_| worth.of(&unit_view.unit, worksheet));
+        let equivalents = recomputed.map(|_| sde_calculator.of(&unit_view.unit, worksheet));
         let equivalents = equivalents.into_iter().flatten();
-        let rules = worth.rules.of_unit(&unit_view.unit);
+        let rules = sde_calculator.rules.of_unit(&unit_view.unit);
         let mut withdrawn = view.withdrawn_groups()?;
         withdrawn.retain(|id| rules.has_contests() && rules.group(id).is_some());
         let questions = rules.parts().filter(|question| question.is_question());

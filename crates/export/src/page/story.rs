@@ -106,11 +106,11 @@ fn events<T: Tables>(
             });
             continue;
         }
-        let is_new = change
+        let has_new_report = change
             .units
             .iter()
             .any(|it| it.after.head != it.before.head);
-        let new_figures = is_new.then(|| figures_after(view, slice::from_ref(change)));
+        let new_figures = has_new_report.then(|| figures_after(view, slice::from_ref(change)));
         let new_figures = new_figures.transpose()?.flatten();
         // A review that takes another record states no figures itself.
         let compared_with = |figures: &Option<Worksheet>| match (figures, &new_figures) {
@@ -149,8 +149,8 @@ fn certification<T: Tables>(
             && let Some(Leaf::Close(close)) = leaf_of(view, change)?
             && let Some(totals) = close.certified()
         {
-            let until = trail.partition_point(|it| it.leaf.index < totals.index);
-            let certified = figures_after(view, trail.get(..until).unwrap_or_default())?;
+            let certified_len = trail.partition_point(|it| it.leaf.index < totals.index);
+            let certified = figures_after(view, trail.get(..certified_len).unwrap_or_default())?;
             let is_same = certified == figures_after(view, trail)?;
             return Ok(if is_same { "included" } else { "changed" });
         }

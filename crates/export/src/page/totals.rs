@@ -75,7 +75,8 @@ pub struct Totals {
     /// In the order of the rule file.
     groups: Vec<Group>,
     /// In a count: the numbers that are not of one group.
-    room: Vec<RoomTotal>,
+    #[serde(rename = "room")]
+    sheet_wide: Vec<SheetWideTotal>,
     /// The number of national delegates; 0 if the rules allocate none.
     national: u64,
     /// In a count with national delegates: the rule that divides them, in English.
@@ -125,7 +126,7 @@ struct Group {
 
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageRoom"))]
-struct RoomTotal {
+struct SheetWideTotal {
     name: String,
     value: u64,
     /// The part of the value that comes from sheets whose figures cannot be right.
@@ -224,7 +225,7 @@ impl Totals {
             sets: DataSet::all(&rules),
             columns: column_names(&rules),
             groups: groups(view, &summary, colours)?,
-            room: room_totals(view, &rules, results, &units)?,
+            sheet_wide: sheet_wide_totals(view, &rules, results, &units)?,
             national: seats.map(Delegates::get).fold(0, u64::saturating_add),
             national_rule: rules.delegation().map(Delegation::in_words),
             whole,
@@ -275,8 +276,8 @@ impl Counties {
         }
         let area = |kind, id: &str, name: &str, rows| {
             let units = units.get(&(kind, id))?;
-            let sheets = units.iter().map(|it| rules.of_unit(it.unit));
-            let ids = sheets
+            let unit_rules = units.iter().map(|it| rules.of_unit(it.unit));
+            let ids = unit_rules
                 .filter(|it| it.has_contests())
                 .flat_map(contests::ids);
             Some(Area {
@@ -341,8 +342,8 @@ impl Area {
 
 fn column_names(rules: &Rules) -> BTreeMap<String, String> {
     let form = rules.form();
-    let all = form.room().iter().chain(form.each()).chain(form.columns());
-    let custom_columns = all.filter(|_| form.column(ColumnId::ATTENDEES).is_none());
+    let all_columns = form.room().iter().chain(form.each()).chain(form.columns());
+    let custom_columns = all_columns.filter(|_| form.column(ColumnId::ATTENDEES).is_none());
     custom_columns
         .map(|it| (it.id.to_string(), it.name.clone()))
         .collect()
@@ -370,12 +371,12 @@ fn groups<T: Tables>(
     Ok(groups.collect())
 }
 
-fn room_totals<T: Tables>(
+fn sheet_wide_totals<T: Tables>(
     view: &View<'_, T>,
     rules: &Rules,
     results: Option<&Results>,
     units: &[UnitSummary<'_>],
-) -> Result<Vec<RoomTotal>, Fault> {
+) -> Result<Vec<SheetWideTotal>, Fault> {
     if rules.award().is_some() || rules.has_contests() {
         return Ok(Vec::new());
     }
@@ -391,7 +392,7 @@ fn room_totals<T: Tables>(
     let columns = columns.filter(|(_, column)| rules.has_total_of(column.id));
     let totals = columns.map(|(index, column)| {
         let numbers = sheets.iter().map(|sheet| sheet.number(column.id, None));
-        RoomTotal {
+        SheetWideTotal {
             name: column.name.clone(),
             value: sums.and_then(|it| it.get(index)).copied().unwrap_or(0),
             impossible: numbers.fold(0, u64::saturating_add),

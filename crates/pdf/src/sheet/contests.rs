@@ -42,8 +42,8 @@ impl SheetPage<'_> {
                     self.draw_contest_name(canvas, area, rules, &contest_name);
                 }
                 Row::Candidate(rules, group) => {
-                    let id = rules.whole_group(&group.id);
-                    self.draw_candidate(canvas, area, (&id, &group.name), is_striped);
+                    let row_id = rules.whole_group(&group.id);
+                    self.draw_candidate(canvas, area, (&row_id, &group.name), is_striped);
                 }
                 Row::Totals(rules) => self.draw_totals(canvas, area, rules),
                 Row::Number(contest, column) => self.draw_number_row(canvas, area, contest, column),

@@ -5,7 +5,8 @@ use caucus::{AwardRules, Kind, Unit};
 
 use super::canvas::{Canvas, GREY, fit_text};
 use super::layout::{
-    BODY_BOTTOM, CHANCE_HEIGHT, MAX_FOOTNOTES_HEIGHT, QR_AREA, Rect, SIGNATURES_TOP, WIDTH, len_u16,
+    BODY_BOTTOM, MAX_FOOTNOTES_HEIGHT, QR_AREA, Rect, SIGNATURES_TOP, TIEBREAK_HEIGHT, WIDTH,
+    len_u16,
 };
 use super::words::{self, printable_name};
 use super::{SheetPage, banner};
@@ -15,7 +16,7 @@ use crate::fonts::{Fonts, Typeface};
 const SMALL_TYPE: f32 = 8.0;
 
 /// The distance from a mark's centre to anything beside it.
-const MARK_CLEARANCE: f32 = 22.0;
+const CORNER_CLEARANCE: f32 = 22.0;
 
 /// The symbols in each group of a receipt's code.
 const RECEIPT_CHUNKS: [u16; 5] = [4, 4, 4, 4, 2];
@@ -39,12 +40,12 @@ impl SheetPage<'_> {
             "Reporting sheet / Hoja de resultados   ·   Page / Página {}/{}",
             grid.page, grid.pages
         );
-        let next_to_mark = |y, height| heading_line(y, height).split_left(MARK_CLEARANCE).1;
+        let next_to_corner = |y, height| heading_line(y, height).split_left(CORNER_CLEARANCE).1;
         if banner.is_empty() {
-            canvas.text(Typeface::Bold, 11.0, next_to_mark(-9.0, 18.0), &subtitle);
+            canvas.text(Typeface::Bold, 11.0, next_to_corner(-9.0, 18.0), &subtitle);
         } else {
-            canvas.text(Typeface::Bold, 15.0, next_to_mark(-9.0, 18.5), &banner);
-            canvas.text(Typeface::Plain, 9.0, next_to_mark(9.0, 12.0), &subtitle);
+            canvas.text(Typeface::Bold, 15.0, next_to_corner(-9.0, 18.5), &banner);
+            canvas.text(Typeface::Plain, 9.0, next_to_corner(9.0, 12.0), &subtitle);
         }
         let election_id = self.election.id().as_str();
         let title = printable_name(canvas.fonts, self.rules.title(), election_id);
@@ -57,7 +58,7 @@ impl SheetPage<'_> {
             draw_field(canvas, heading_line(68.0, 19.0), 100.0, "County / Condado");
             if self.election.latest().rules().sheets().next().is_some() {
                 let line = heading_line(89.0, 20.0);
-                canvas.text(Typeface::Bold, SMALL_TYPE, line, words::SPARE_OF_KIND);
+                canvas.text(Typeface::Bold, SMALL_TYPE, line, words::SPARE_SHEET_WARNING);
             }
         }
         if self.rules.award().is_some() {
@@ -102,7 +103,7 @@ impl SheetPage<'_> {
                 &self.footnotes.join("\n"),
             );
             if let Some(award) = self.rules.award() {
-                let (line, _) = rest.split_top(CHANCE_HEIGHT.into());
+                let (line, _) = rest.split_top(TIEBREAK_HEIGHT.into());
                 draw_tiebreak(canvas, line.inset(0.0, 2.0), award);
             }
             draw_receipt(canvas, last_line);
@@ -111,7 +112,7 @@ impl SheetPage<'_> {
         }
         let (officer_boxes, rest) =
             Rect::new(0.0, SIGNATURES_TOP + 1.0, WIDTH.into(), 107.0).split_top(40.0);
-        let mut observer_box = rest.inset(MARK_CLEARANCE, 3.0);
+        let mut observer_box = rest.inset(CORNER_CLEARANCE, 3.0);
         if self.grid.is_last() {
             let stub;
             (observer_box, stub) = observer_box.split_left(observer_box.width - STUB_WIDTH);

@@ -1,8 +1,8 @@
 //! Where the parts of a sheet are, in points from the centre of the upper left corner mark, with `y` downwards. The
 //! drawing is the same on every size of paper.
 //!
-//! The pages that read photographs rely on the marks, [`QR_AREA`], [`room_cell`] and [`Grid::cell`]. Row heights and page
-//! breaks may change, because each page's code states them.
+//! The pages that read photographs rely on the marks, [`QR_AREA`], [`sheet_wide_cell`] and [`Grid::cell`]. Row heights
+//! and page breaks may change, because each page's code states them.
 
 use caucus::Rules;
 
@@ -25,11 +25,11 @@ pub(super) const BODY_BOTTOM: u16 = 584;
 /// All names and signatures lie below this line, so that one rectangle covers them in a public copy.
 pub(super) const SIGNATURES_TOP: f32 = 620.0;
 
-pub(super) const ROOM_LABEL_WIDTH: u16 = 160;
-const ROOM_PITCH: u16 = 28;
+pub(super) const SHEET_WIDE_LABEL_WIDTH: u16 = 160;
+const SHEET_WIDE_HEIGHT: u16 = 28;
 
 /// The height of the line for a game of chance.
-pub(super) const CHANCE_HEIGHT: u16 = 28;
+pub(super) const TIEBREAK_HEIGHT: u16 = 28;
 
 /// The greatest height of the footnotes. It leaves room for a row, the spare row and the totals.
 pub(super) const MAX_FOOTNOTES_HEIGHT: u16 = 250;
@@ -148,14 +148,22 @@ impl Grid {
 }
 
 /// A figure of the whole room with its label. They are on the first page, two on a line.
-pub(super) fn room_cell(index: u16) -> Rect {
-    let (x, y) = (WIDTH / 2 * (index % 2), BODY_TOP + ROOM_PITCH * (index / 2));
-    Rect::new(x.into(), y.into(), (WIDTH / 2).into(), ROOM_PITCH.into())
+pub(super) fn sheet_wide_cell(index: u16) -> Rect {
+    let (x, y) = (
+        WIDTH / 2 * (index % 2),
+        BODY_TOP + SHEET_WIDE_HEIGHT * (index / 2),
+    );
+    Rect::new(
+        x.into(),
+        y.into(),
+        (WIDTH / 2).into(),
+        SHEET_WIDE_HEIGHT.into(),
+    )
 }
 
 /// Breaks the table into as few pages as possible, and then makes its rows as high as possible.
 pub(super) fn grids(rules: &Rules, footnotes_height: u16) -> Vec<Grid> {
-    let foot_height = footnotes_height + rules.award().map_or(0, |_| CHANCE_HEIGHT);
+    let foot_height = footnotes_height + rules.award().map_or(0, |_| TIEBREAK_HEIGHT);
     let rows = rows(rules);
     let choices = (MIN_ROW_HEIGHT..=MAX_ROW_HEIGHT)
         .rev()
@@ -173,10 +181,10 @@ fn paginate(rules: &Rules, contest_rows: &[Row<'_>], foot_height: u16, pitch: u1
     let begins_contest =
         |row: u16| matches!(contest_rows.get(usize::from(row)), Some(Row::Heading(..)));
     let width = MAX_COLUMN_WIDTH.min((WIDTH - MIN_NAME_WIDTH) / columns.max(1));
-    let mut room_height = len_u16(rules.form().room()).div_ceil(2) * ROOM_PITCH;
+    let mut sheet_wide_height = len_u16(rules.form().room()).div_ceil(2) * SHEET_WIDE_HEIGHT;
     let (mut grids, mut first_row) = (Vec::new(), 0);
     while first_row < row_count {
-        let top = BODY_TOP + std::mem::take(&mut room_height) + 4 + header_height(width);
+        let top = BODY_TOP + std::mem::take(&mut sheet_wide_height) + 4 + header_height(width);
         let (remaining, height) = (row_count - first_row, BODY_BOTTOM - top);
         let rows = if (remaining + closing_rows) * pitch + foot_height <= height {
             remaining
@@ -216,7 +224,7 @@ const _: () = assert!(
         + header_height(0)
         + (1 + CLOSING_ROWS) * MAX_ROW_HEIGHT
         + MAX_FOOTNOTES_HEIGHT
-        + CHANCE_HEIGHT
+        + TIEBREAK_HEIGHT
         <= BODY_BOTTOM
 );
 

@@ -79,8 +79,8 @@ impl SheetPage<'_> {
             ..
         } = self.grid;
         let list_digits = if self.rules.has_contests() {
-            let check = u16::from_be_bytes([hash_high, hash_low]);
-            format!("{group_count:03}{check:05}{first_row:03}")
+            let checksum = u16::from_be_bytes([hash_high, hash_low]);
+            format!("{group_count:03}{checksum:05}{first_row:03}")
         } else {
             format!("{group_count:02}{hash_high:03}{first_row:02}")
         };

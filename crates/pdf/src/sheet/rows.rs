@@ -30,8 +30,8 @@ pub(super) fn rows(rules: &Rules) -> Vec<Row<'_>> {
         let groups = contest_rules.groups().iter();
         rows.extend(groups.map(|it| Row::Candidate(contest_rules, it)));
         rows.extend((!form.checks().is_empty()).then_some(Row::Totals(contest_rules)));
-        let numbers = contest_rules.each_columns().iter();
-        rows.extend(numbers.map(|it| Row::Number(contest, it)));
+        let contest_wide_columns = contest_rules.each_columns().iter();
+        rows.extend(contest_wide_columns.map(|it| Row::Number(contest, it)));
     }
     rows
 }

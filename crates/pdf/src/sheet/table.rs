@@ -3,7 +3,7 @@
 use caucus::{ColumnId, GroupId, Rules, Unit};
 
 use super::canvas::{BLACK, Canvas};
-use super::layout::{self, ROOM_LABEL_WIDTH, Rect, len_u16};
+use super::layout::{self, Rect, SHEET_WIDE_LABEL_WIDTH, len_u16};
 use super::{SheetPage, words};
 use crate::fonts::Typeface;
 
@@ -21,7 +21,7 @@ impl SheetPage<'_> {
     pub(super) fn draw_figures(&self, canvas: &mut Canvas<'_>) {
         let grid = self.grid;
         if grid.page == 1 {
-            self.draw_room(canvas);
+            self.draw_sheet_wide_figures(canvas);
         }
         if self.rules.has_contests() {
             return self.draw_contests(canvas);
@@ -71,13 +71,13 @@ impl SheetPage<'_> {
         }
     }
 
-    fn draw_room(&self, canvas: &mut Canvas<'_>) {
+    fn draw_sheet_wide_figures(&self, canvas: &mut Canvas<'_>) {
         for (index, column) in (0..).zip(self.rules.form().room()) {
             // The gap and the shade show which label belongs to which boxes.
             let gap = f32::from(index % 2 * 14);
-            let (_, field) = layout::room_cell(index).split_left(gap);
+            let (_, field) = layout::sheet_wide_cell(index).split_left(gap);
             canvas.fill(STRIPE_SHADE, [field.inset(0.0, 1.0)]);
-            let (label, cell) = field.split_left(f32::from(ROOM_LABEL_WIDTH) - gap);
+            let (label, cell) = field.split_left(f32::from(SHEET_WIDE_LABEL_WIDTH) - gap);
             let names = words::column_names(canvas.fonts, column);
             draw_label(canvas, label, &names);
             let figure = self.figure(column.id, None);
@@ -122,8 +122,8 @@ impl SheetPage<'_> {
     /// The sum of a column over the candidates of one count.
     pub(super) fn total(&self, rules: &Rules, column: ColumnId) -> Option<u64> {
         rules.groups().iter().try_fold(0, |sum, group| {
-            self.figure(column, Some(&rules.whole_group(&group.id)))?
-                .checked_add(sum)
+            let row_id = rules.whole_group(&group.id);
+            self.figure(column, Some(&row_id))?.checked_add(sum)
         })
     }
 

@@ -11,7 +11,11 @@ pub(super) fn rule_lines(sheet_rules: &Rules, contest: &Rules) -> Option<[String
         (seats, 1) => spanish.push(format!("{seats} puestos, vote por 1")),
         (seats, marks) => spanish.push(format!("{seats} puestos, vote por hasta {marks}")),
     }
-    spanish.extend(method.needs().map(|it| spanish_threshold(contest, it)));
+    spanish.extend(
+        method
+            .needs()
+            .map(|threshold| spanish_threshold(contest, threshold)),
+    );
     if sheet_rules.splits(contest) {
         english.push("only some voters here have this contest".to_owned());
         spanish.push("solo algunos votantes tienen esta contienda".to_owned());
@@ -20,20 +24,22 @@ pub(super) fn rule_lines(sheet_rules: &Rules, contest: &Rules) -> Option<[String
 }
 
 /// Whether the votes of this contest need not add up to the ballots.
-pub(super) fn is_exception(sheet_rules: &Rules, contest: &Rules) -> bool {
+pub(super) fn skips_sum_check(sheet_rules: &Rules, contest: &Rules) -> bool {
     contest.method().marks() > 1
         || sheet_rules.splits(contest)
         || contest.omitted_column().is_some()
 }
 
 /// The exceptions from the check of the totals.
-pub(super) fn exceptions(sheet_rules: &Rules) -> Vec<&'static str> {
+pub(super) fn exception_notes(sheet_rules: &Rules) -> Vec<&'static str> {
     let mut footnotes = Vec::new();
     let contests = || sheet_rules.parts();
     let multi_mark = || contests().filter(|contest| contest.method().marks() > 1);
     let has_blanks = |contest: &Rules| {
-        let room = contest.form().room();
-        room.iter().any(|it| it.id.as_str() == "rejected")
+        let sheet_wide_columns = contest.form().room();
+        sheet_wide_columns
+            .iter()
+            .any(|it| it.id.as_str() == "rejected")
     };
     if multi_mark().any(has_blanks) {
         footnotes.extend([

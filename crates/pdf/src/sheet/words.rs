@@ -25,7 +25,7 @@ pub(super) const ADDED_TO_CONTEST: &str = "\
     If added by HQ (contest, name):\n\
     Si lo añade la sede (contienda, nombre):";
 
-pub(super) const SPARE_OF_KIND: &str = "\
+pub(super) const SPARE_SHEET_WARNING: &str = "\
     Spare: use it only if it lists exactly the contests of your precinct.\n\
     Repuesto: úselo solo si tiene exactamente las contiendas de su precinto.";
 
@@ -115,11 +115,11 @@ pub(super) fn footnotes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Ve
     if rules.award().is_none() {
         if rules
             .parts()
-            .all(|it| voting_rules::is_exception(rules, it))
+            .all(|it| voting_rules::skips_sum_check(rules, it))
         {
             footnotes.clear();
         }
-        let exceptions = voting_rules::exceptions(rules)
+        let exceptions = voting_rules::exception_notes(rules)
             .into_iter()
             .filter(|_| !form.checks().is_empty());
         footnotes.splice(..0, exceptions.map(str::to_owned));
@@ -140,12 +140,12 @@ fn check_sentences(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
     let form = rules.form();
     let is_group_column = |id| form.columns().iter().any(|column| column.id == id);
     let mut columns = check.left.columns().chain(check.right.columns());
-    let is_for_each = columns.all(is_group_column);
+    let is_per_row = columns.all(is_group_column);
     let describe_sum = |sum: &Sum| {
         let columns = sum.columns().filter_map(|id| form.column(id));
         let terms = columns.map(|column| {
             let [english, spanish] = column_names(fonts, column);
-            if is_group_column(column.id) && !is_for_each {
+            if is_group_column(column.id) && !is_per_row {
                 (
                     format!("the total of “{english}”"),
                     format!("el total de «{spanish}»"),
@@ -158,11 +158,11 @@ fn check_sentences(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
         (english.join(" + "), spanish.join(" + "))
     };
     let (left, right) = (describe_sum(&check.left), describe_sum(&check.right));
-    let opening = if is_for_each {
+    let opening = if is_per_row {
         ("Check in each row", "Compruebe en cada fila")
     } else if rules
         .parts()
-        .any(|it| voting_rules::is_exception(rules, it))
+        .any(|it| voting_rules::skips_sum_check(rules, it))
     {
         (
             "Check in each other contest",

@@ -59,7 +59,7 @@ pub(super) struct Layout {
     top: f32,
     y: f32,
     /// The heading for the next page of the current section.
-    next_heading: Option<String>,
+    continued_heading: Option<String>,
     page: Vec<(f32, Element)>,
     full_pages: Vec<Vec<(f32, Element)>>,
 }
@@ -73,33 +73,35 @@ impl Layout {
             width: width - 2.0 * MARGIN,
             top: height - MARGIN,
             y: height - MARGIN,
-            next_heading: None,
+            continued_heading: None,
             page: Vec::new(),
             full_pages: Vec::new(),
         };
         for (index, block) in blocks.iter().enumerate() {
             match block {
                 Block::Title(text) => {
-                    layout.next_heading = None;
+                    layout.continued_heading = None;
                     if index > 0 {
                         layout.ensure_space(height);
                     }
                     layout.paragraph(TITLE, MARGIN, text);
                 }
                 Block::Heading(text) => {
-                    layout.next_heading = None;
+                    layout.continued_heading = None;
                     layout.y -= GAP;
                     // People must see what they sign.
-                    let is_signed = matches!(blocks.get(index + 2), Some(Block::Signatures { .. }));
-                    layout
-                        .ensure_space(HEADING_SPACE + if is_signed { WRITING_HEIGHT } else { 0.0 });
+                    let has_signatures =
+                        matches!(blocks.get(index + 2), Some(Block::Signatures { .. }));
+                    layout.ensure_space(
+                        HEADING_SPACE + if has_signatures { WRITING_HEIGHT } else { 0.0 },
+                    );
                     layout.paragraph(HEADING, MARGIN, text);
-                    layout.next_heading = Some(format!("{text} (continued)"));
+                    layout.continued_heading = Some(format!("{text} (continued)"));
                 }
                 Block::Paragraph(text) => layout.paragraph(TEXT, MARGIN, text),
                 Block::SmallPrint(text) => layout.paragraph(SMALL_PRINT, MARGIN, text),
                 Block::PageBreak => {
-                    layout.next_heading = None;
+                    layout.continued_heading = None;
                     layout.ensure_space(height);
                 }
                 Block::LabelledRows(rows) => layout.labelled_rows(rows),
@@ -122,9 +124,9 @@ impl Layout {
         if is_full {
             self.full_pages.push(std::mem::take(&mut self.page));
             self.y = self.top;
-            if let Some(heading) = self.next_heading.take() {
+            if let Some(heading) = self.continued_heading.take() {
                 self.paragraph(HEADING, MARGIN, &heading);
-                self.next_heading = Some(heading);
+                self.continued_heading = Some(heading);
             }
         }
         is_full
@@ -228,10 +230,11 @@ impl Layout {
         columns: &[Column],
         cells: impl Iterator<Item = &'c String>,
     ) -> Vec<Line> {
-        let share = (self.width + GAP) / columns.iter().map(Column::relative_width).sum::<f32>();
+        let base_width =
+            (self.width + GAP) / columns.iter().map(Column::relative_width).sum::<f32>();
         let (mut lines, mut left) = (Vec::<Line>::new(), MARGIN);
         for (column, cell) in columns.iter().zip(cells) {
-            let width = share * column.relative_width() - GAP;
+            let width = base_width * column.relative_width() - GAP;
             let texts = self.wrap(style, width, cell);
             lines.resize(lines.len().max(texts.len()), Line::new());
             for (line, text) in lines.iter_mut().zip(texts) {
@@ -344,7 +347,7 @@ impl Column {
 
     fn relative_width(&self) -> f32 {
         match self {
-            Self::Text(_, shares) => f32::from(*shares),
+            Self::Text(_, relative_width) => f32::from(*relative_width),
             Self::Numbers(_) => 1.0,
         }
     }

@@ -58,23 +58,23 @@ impl ChainLink {
         let Leaf::Manifest(manifest) = Leaf::parse(&note).map_err(BundleError::Malformed)? else {
             return Err(BundleError::Malformed(Malformed::new(1, "not a manifest")));
         };
-        let implied = match (&manifest.recovered, manifest.version) {
+        let implied_leaf = match (&manifest.recovered, manifest.version) {
             // Leaf 0 is version 1. No leaf is accepted before it.
             (None, 1) => Some(LeafIndex::new(0)),
             (Some(recovered), _) => Some(LeafIndex::new(recovered.size.get())),
             (None, _) => None,
         };
         // If there is a receipt, `in_force` takes the leaf from it once the chain is verified.
-        let stated = bundled.leaf.filter(|_| bundled.receipt.is_none());
+        let stated_leaf = bundled.leaf.filter(|_| bundled.receipt.is_none());
         let link = Self {
             hash: note.text_hash(),
-            leaf: implied.or(stated),
+            leaf: implied_leaf.or(stated_leaf),
             manifest: *manifest,
             note,
         };
-        match (implied, bundled.leaf) {
-            (Some(implied), Some(leaf)) if leaf != implied => {
-                Err(link.does_not_follow(format!("its leaf must be {implied}, not {leaf}")))
+        match (implied_leaf, bundled.leaf) {
+            (Some(implied_leaf), Some(leaf)) if leaf != implied_leaf => {
+                Err(link.does_not_follow(format!("its leaf must be {implied_leaf}, not {leaf}")))
             }
             (Some(_) | None, _) => Ok(link),
         }

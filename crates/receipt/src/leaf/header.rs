@@ -26,12 +26,16 @@ pub struct Header {
 
 impl Header {
     /// How many bytes of a leaf's hash an id can begin with.
-    const NAMED_BYTES: usize = 8;
+    const HASH_PREFIX_LEN: usize = 8;
 
-    /// Lets the id begin like the hash of `latest`: the newest leaf that the signer was shown before she decided.
-    pub fn name(&mut self, latest: &LeafHash) {
+    /// Lets the id begin like the hash of `latest_leaf`: the newest leaf that the signer was shown before she decided.
+    pub fn name(&mut self, latest_leaf: &LeafHash) {
         let mut id = *self.id.as_bytes();
-        for (byte, source) in id.iter_mut().zip(latest.as_bytes()).take(Self::NAMED_BYTES) {
+        for (byte, source) in id
+            .iter_mut()
+            .zip(latest_leaf.as_bytes())
+            .take(Self::HASH_PREFIX_LEN)
+        {
             *byte = *source;
         }
         self.id = SubmissionId::from_bytes(id);
@@ -39,7 +43,7 @@ impl Header {
 
     /// The first bytes of the hash of the leaf that the id [names](Header::name). In other ids they are random.
     pub fn named(&self) -> &[u8] {
-        self.id.as_bytes().split_at(Self::NAMED_BYTES).0
+        self.id.as_bytes().split_at(Self::HASH_PREFIX_LEN).0
     }
 
     /// Reads the four lines. `genesis -` is accepted here; the caller checks whether the leaf's type allows

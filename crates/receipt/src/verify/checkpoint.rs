@@ -139,7 +139,7 @@ impl LineChecker {
         version: &Version,
     ) {
         let checkpoint = signed.checkpoint();
-        let number = version.manifest().version;
+        let manifest_version = version.manifest().version;
         if let Some((key, is_node)) = find_in_any_version(election, line) {
             if !key.signs_checkpoint(checkpoint, line) || signed.repeats(key) {
                 self.bad_cosigner = Some(line.name.clone());
@@ -147,7 +147,7 @@ impl LineChecker {
             }
             self.has_new_nodes |= is_node;
             self.ignored.push(format!(
-                "`{}` signed too; manifest {number} does not count it.",
+                "`{}` signed too; manifest {manifest_version} does not count it.",
                 line.name
             ));
             return;

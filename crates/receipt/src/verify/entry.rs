@@ -22,14 +22,14 @@ pub(super) struct ParsedEntry {
 
 pub(super) fn read(entry: Option<&[u8]>, election: &Election) -> ParsedEntry {
     let name = CheckName::Entry;
-    let unread = |check| ParsedEntry {
+    let unparsed = |check| ParsedEntry {
         check,
         leaf: None,
         note: None,
     };
     let Some(entry) = entry else {
         let sentence = "Not checked: the receipt names the report by its hash alone.";
-        return unread(Check::not_checked(name, sentence));
+        return unparsed(Check::not_checked(name, sentence));
     };
     let (leaf, note) = match Leaf::parse_entry(entry) {
         Ok(parsed) => parsed,
@@ -38,11 +38,11 @@ pub(super) fn read(entry: Option<&[u8]>, election: &Election) -> ParsedEntry {
                 let sentence = format!(
                     "Not checked: the entry is of the kind `{kind}`, which this program does not know."
                 );
-                return unread(Check::not_checked(name, sentence));
+                return unparsed(Check::not_checked(name, sentence));
             }
             let sentence = format!("The report is not one that the log accepts: {malformed}.");
             let reason = Reason::MalformedEntry(malformed);
-            return unread(Check::failed(name, reason, sentence));
+            return unparsed(Check::failed(name, reason, sentence));
         }
     };
     if !leaf.is_of(election.id(), election.genesis()) {
@@ -50,7 +50,7 @@ pub(super) fn read(entry: Option<&[u8]>, election: &Election) -> ParsedEntry {
             "The report is of another election, or of a rehearsal: it does not carry the fingerprint of {}.",
             election.id()
         );
-        return unread(Check::failed(name, Reason::WrongElection, sentence));
+        return unparsed(Check::failed(name, Reason::WrongElection, sentence));
     }
     ParsedEntry {
         check: Check::passed(name, describe(&leaf, election)),
@@ -105,8 +105,10 @@ fn totals(rules: &Rules, sheet: &Worksheet) -> Vec<String> {
         let total = cells.fold(0, |sum: u64, (_, number)| sum.saturating_add(*number));
         format!("{} {total}", column.name)
     };
-    let room = rules.form().room().iter();
-    let mut totals: Vec<String> = room.map(|column| total(sheet, column)).collect();
+    let sheet_wide_columns = rules.form().room().iter();
+    let mut totals: Vec<String> = sheet_wide_columns
+        .map(|column| total(sheet, column))
+        .collect();
     for (part, part_sheet) in rules.parts().filter_map(|it| Some((it, sheet.part(it)?))) {
         let contest = part.contest().map(|contest| format!("{}: ", contest.name));
         let contest = contest.unwrap_or_default();

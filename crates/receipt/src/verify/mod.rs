@@ -74,20 +74,20 @@ impl ReceiptParts<'_> {
             None => checkpoint::not_checked(),
         };
         let inclusion = self.check_inclusion();
-        let read = entry::read(self.entry, election);
-        let (author_check, author) = author::check_author(&read, election, self);
+        let parsed_entry = entry::read(self.entry, election);
+        let (author_check, author) = author::check_author(&parsed_entry, election, self);
         let checks = Vec::from([
             index_check,
             origin,
             lines.log,
             lines.cosignatures,
             inclusion,
-            read.check,
+            parsed_entry.check,
             author_check,
         ]);
         let version = version.unwrap_or_else(|| election.latest());
         let details = CheckDetails {
-            leaf: read.leaf,
+            leaf: parsed_entry.leaf,
             author,
             level: lines.level,
             signers: lines.signers,
@@ -125,7 +125,7 @@ impl ReceiptParts<'_> {
                 signers,
                 author: details.author,
                 manifest,
-                lost: self.recovery_without(election),
+                lost: self.recovery_that_lost_leaf(election),
             })),
             (None, None, _) => Verdict::RecordedUnread(Box::new(Unread {
                 leaf: self.leaf,
@@ -133,7 +133,7 @@ impl ReceiptParts<'_> {
                 level,
                 signers,
                 manifest,
-                lost: self.recovery_without(election),
+                lost: self.recovery_that_lost_leaf(election),
             })),
             // An entry that gives no leaf and fails no check is of an unknown kind.
             (None, Some(_), None) => Verdict::NeedsNewerBundle { manifest },
@@ -141,7 +141,7 @@ impl ReceiptParts<'_> {
     }
 
     /// The recovery that continued this log without the leaf, if there was one.
-    fn recovery_without(&self, election: &Election) -> Option<Recovered> {
+    fn recovery_that_lost_leaf(&self, election: &Election) -> Option<Recovered> {
         election
             .recovery_of(&self.checkpoint.checkpoint().origin)
             .filter(|recovered| self.index.get() >= recovered.size.get())

@@ -102,15 +102,15 @@ impl Heads {
     /// The heads that could not be compared with the node's own tree before and now can, because it
     /// reaches `size`. Each is returned until it is taken in again together with the own head.
     pub fn due(&self, size: TreeSize) -> Vec<SignedCheckpoint> {
-        let mut due: Vec<SignedCheckpoint> = Vec::new();
+        let mut comparable: Vec<SignedCheckpoint> = Vec::new();
         for heads in self.by_signer.values() {
             for head in heads.range(..=size).map(|(_, head)| head) {
-                if head.own.is_none() && !due.contains(&head.signed) {
-                    due.push(head.signed.clone());
+                if head.own.is_none() && !comparable.contains(&head.signed) {
+                    comparable.push(head.signed.clone());
                 }
             }
         }
-        due
+        comparable
     }
 
     /// Records a contradiction that was found elsewhere.

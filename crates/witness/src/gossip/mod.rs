@@ -99,8 +99,8 @@ impl Gossip {
     /// or their saved state was lost.
     pub fn is_equivocator(&self, node: &NodeKeys) -> bool {
         // The log's own key, which all nodes have, is never among them.
-        let liars = self.heads.equivocators();
-        liars.contains(&node.log) || liars.contains(&node.cosigner)
+        let equivocators = self.heads.equivocators();
+        equivocators.contains(&node.log) || equivocators.contains(&node.cosigner)
     }
 
     /// Takes in the result of an exchange with `peer`: whether the digests of the states were

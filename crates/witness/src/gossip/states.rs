@@ -55,7 +55,7 @@ impl StateComparison {
 pub struct States {
     /// Each with the time of the first comparison.
     // INVARIANT: at most `OPEN_PLACES` a peer.
-    open: BTreeMap<u64, BTreeMap<Place, Duration>>,
+    mismatches: BTreeMap<u64, BTreeMap<Place, Duration>>,
 }
 
 impl States {
@@ -67,28 +67,28 @@ impl States {
         equal: &BTreeMap<Place, bool>,
         now: Duration,
     ) -> StateComparison {
-        let open = self.open.entry(peer).or_default();
+        let mismatches = self.mismatches.entry(peer).or_default();
         for (position, _) in equal.iter().filter(|(_, equal)| **equal) {
             // Each digest covers the one before it, so equal digests here mean equal digests at every place before.
-            open.retain(|other, _| is_after(*other, *position));
+            mismatches.retain(|other, _| is_after(*other, *position));
         }
         let differing = || {
             let unequal = equal.iter().filter(|(_, equal)| !**equal);
             unequal.map(|(position, _)| *position)
         };
         let confirmed = differing().find(|position| {
-            let since = open.get(position);
+            let since = mismatches.get(position);
             since.is_some_and(|since| now.saturating_sub(*since) >= CONFIRMED_AFTER)
         });
         for position in differing() {
-            open.entry(position).or_insert(now);
+            mismatches.entry(position).or_insert(now);
         }
-        while open.len() > OPEN_PLACES {
-            let oldest = open.iter().min_by_key(|(_, since)| **since);
+        while mismatches.len() > OPEN_PLACES {
+            let oldest = mismatches.iter().min_by_key(|(_, since)| **since);
             let Some(oldest) = oldest.map(|(position, _)| *position) else {
                 break;
             };
-            open.remove(&oldest);
+            mismatches.remove(&oldest);
         }
         match (confirmed, differing().next()) {
             (Some(position), _) => StateComparison::Differs(position),
@@ -100,8 +100,12 @@ impl States {
 
     /// The places at which to compare with `peer` again.
     pub fn open(&self, peer: u64) -> Vec<Place> {
-        let open = self.open.get(&peer);
-        open.into_iter().flat_map(BTreeMap::keys).copied().collect()
+        let mismatches = self.mismatches.get(&peer);
+        mismatches
+            .into_iter()
+            .flat_map(BTreeMap::keys)
+            .copied()
+            .collect()
     }
 }
 

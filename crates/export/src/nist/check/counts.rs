@@ -174,14 +174,14 @@ fn check_sums(
     cells: &Cells<'_>,
     problems: &mut Vec<Problem>,
 ) {
-    let sets: Vec<_> = cells
+    let breakdowns_by_type: Vec<_> = cells
         .count_types()
         .into_iter()
         .map(|count_type| (count_type, cells.breakdowns(count_type)))
         .collect();
     for parent in tree.units() {
         let is_optional = tree.is_only_district(&parent.id) && district != Some(&parent.id);
-        for (count_type, breakdowns) in &sets {
+        for (count_type, breakdowns) in &breakdowns_by_type {
             if is_optional && !cells.has(&parent.id, *count_type) {
                 continue;
             }

@@ -62,10 +62,10 @@ fn check_version(manifest: &Manifest) -> Result<(), Malformed> {
         let line = line_at(VERSION_LINE, 1);
         return Err(Malformed::new(line, "only version 1 has `previous -`"));
     }
-    let is_later = manifest.effect == Effect::OnceActivated
+    let needs_predecessor = manifest.effect == Effect::OnceActivated
         || manifest.recovered.is_some()
         || !manifest.lost.is_empty();
-    if is_first && is_later {
+    if is_first && needs_predecessor {
         let what = "version 1 is no successor and recovers nothing";
         return Err(Malformed::new(VERSION_LINE, what));
     }
