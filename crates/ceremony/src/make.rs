@@ -253,9 +253,9 @@ pub fn make_units(
 }
 
 fn make_nodes(plan: &Plan, random: &mut impl Random) -> Result<Vec<NodeKeys>, Error> {
-    let log = make_log_key(&plan.origin, random);
+    let log_key = make_log_key(&plan.origin, random);
     let nodes = plan.nodes.iter();
-    nodes.map(|it| make_node_of(&log, it, random)).collect()
+    nodes.map(|it| make_node_of(&log_key, it, random)).collect()
 }
 
 /// Makes the key of the log of this origin, which each of its nodes and spares gets.
@@ -265,16 +265,16 @@ pub fn make_log_key(origin: &Origin, random: &mut impl Random) -> SignerKey {
 
 /// Makes the keys of a node: a copy of the log's key, and the node's own key for cosigning.
 pub fn make_node_of(
-    log: &SignerKey,
+    log_key: &SignerKey,
     node: &NodePlan,
     random: &mut impl Random,
 ) -> Result<NodeKeys, Error> {
-    let name = log.verifier().name();
+    let name = log_key.verifier().name();
     let cosigner = format!("{name}/{}", node.id);
     Ok(NodeKeys {
         ordinal: node.ordinal,
         id: node.id.clone(),
-        log: SignerKey::from_seed(name.clone(), log.seed()),
+        log: SignerKey::from_seed(name.clone(), log_key.seed()),
         cosigner: CosignerKey::from_seed(key_name(&cosigner)?, random.seed()),
     })
 }

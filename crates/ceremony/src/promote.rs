@@ -30,7 +30,7 @@ pub fn names_of(manifest: &Manifest) -> Names {
 pub fn carried_over(rehearsal: &[Version], live: &Made) -> Vec<String> {
     let mut shared_items = BTreeSet::new();
     let live_roll = Roll::parse(&live.files.roll).unwrap_or_default();
-    let live_ids = PublicCredentials::new(&live.content, &live_roll);
+    let live_credentials = PublicCredentials::new(&live.content, &live_roll);
     for version in rehearsal {
         let manifest = version.manifest();
         if manifest.header.election == live.content.header.election {
@@ -43,10 +43,10 @@ pub fn carried_over(rehearsal: &[Version], live: &Made) -> Vec<String> {
             shared_items.insert("the manifest itself".to_owned());
         }
         let old = PublicCredentials::new(manifest, version.roll());
-        let keys = live_ids.keys.iter();
+        let keys = live_credentials.keys.iter();
         let keys = keys.filter(|(key, _)| old.keys.iter().any(|(old, _)| old == key));
         shared_items.extend(keys.map(|(_, name)| format!("the key of {name}")));
-        let vouchers = live_ids.vouchers.intersection(&old.vouchers);
+        let vouchers = live_credentials.vouchers.intersection(&old.vouchers);
         shared_items.extend(vouchers.map(|(unit, _)| format!("a voucher of {unit}")));
     }
     shared_items.into_iter().collect()

@@ -148,10 +148,15 @@ pub fn write_chairs(units: &BTreeMap<UnitId, UnitKeys>, folder: &Path) -> Result
     let folder = folder.join("chairs");
     make_folder(&folder)?;
     for (unit, keys) in units {
-        let UnitKeys { a, b, s, vouchers } = keys;
-        write_key(&folder.join(format!("{unit}.key")), a)?;
-        write_key(&folder.join(format!("{unit}.b.key")), b)?;
-        write_key(&folder.join(format!("{unit}.s.key")), s)?;
+        let UnitKeys {
+            a: chair,
+            b: spare,
+            s: secretary,
+            vouchers,
+        } = keys;
+        write_key(&folder.join(format!("{unit}.key")), chair)?;
+        write_key(&folder.join(format!("{unit}.b.key")), spare)?;
+        write_key(&folder.join(format!("{unit}.s.key")), secretary)?;
         let codes = vouchers.iter().fold(String::new(), |mut text, voucher| {
             let _ = writeln!(text, "{voucher}");
             text
@@ -169,13 +174,13 @@ fn write_nodes(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Vec<PathB
     pairs
         .map(|(plan, keys)| {
             let folder = folder.join("nodes").join(plan.id.as_str());
-            let desk = Desk {
+            let shared_config = Desk {
                 election: &made.plan.election,
                 genesis: &made.genesis,
                 authority: &authority,
                 witnesses: &made.plan.witnesses,
             };
-            write_node(&folder, &desk, plan, keys, now)
+            write_node(&folder, &shared_config, plan, keys, now)
         })
         .collect()
 }
@@ -196,13 +201,13 @@ pub struct Desk<'d> {
 /// Writes one node's folder: keys, certificates, configuration. Returns the path of the configuration.
 pub fn write_node(
     folder: &Path,
-    desk: &Desk<'_>,
+    shared_config: &Desk<'_>,
     plan: &NodePlan,
     keys: &NodeKeys,
     now: UnixSeconds,
 ) -> Result<PathBuf, WriteError> {
     let name = NodeName {
-        election: desk.election,
+        election: shared_config.election,
         id: plan.id.as_str(),
         ordinal: plan.ordinal,
     };
@@ -211,15 +216,21 @@ pub fn write_node(
     let cosigner = format!("{}\n", keys.cosigner.to_secret_text());
     write_secret_file(&folder.join("cosigner.key"), &cosigner)?;
     let hosts = [plan.api.ip().to_string()];
-    let api = desk.authority.api(&name, &hosts, now)?;
-    let peer = desk.authority.peer(&name, now)?;
+    let api = shared_config.authority.api(&name, &hosts, now)?;
+    let peer = shared_config.authority.peer(&name, now)?;
     for (kind, pair) in [("api", api), ("peer", peer)] {
         write_file(&folder.join(format!("{kind}.crt")), pair.certificate)?;
         write_secret_file(&folder.join(format!("{kind}.key")), &pair.key)?;
     }
-    write_file(&folder.join("ca.crt"), &desk.authority.pair().certificate)?;
+    write_file(
+        &folder.join("ca.crt"),
+        &shared_config.authority.pair().certificate,
+    )?;
     let config = folder.join("node.toml");
-    write_file(&config, node_config(plan, desk.genesis, desk.witnesses))?;
+    write_file(
+        &config,
+        node_config(plan, shared_config.genesis, shared_config.witnesses),
+    )?;
     Ok(config)
 }
 

@@ -46,7 +46,7 @@ impl History {
         self.minutes
             .retain(|it| it.start <= start && start - it.start < CHART_MINUTES * 60);
         let old_minute = self.minutes.pop_back_if(|it| it.start == start);
-        let answers = snapshot.last_minute();
+        let answers = snapshot.answer_counts();
         let with_receipts = answers.as_ref().filter(|it| it.receipts > 0);
         let outage_ms = Outage::detect(&snapshot.view).map(|it| it.seconds().saturating_mul(1_000));
         self.minutes.push_back(ChartMinute {

@@ -8,9 +8,11 @@ pub(crate) fn encode(snapshot: &Snapshot) -> String {
     let (external, comparisons) = (&snapshot.external, &snapshot.comparisons);
     let addresses = || external.addresses.iter().flatten();
     let diff_series = |it: &Comparison| (String::new(), it.differs().into());
-    let results = external.results.iter();
-    let is_up = results.clone().map(|it| (String::new(), it.is_ok().into()));
-    let age = results.flatten().map(|age| (String::new(), *age));
+    let results_age = external.results_age.iter();
+    let is_up = results_age
+        .clone()
+        .map(|it| (String::new(), it.is_ok().into()));
+    let age = results_age.flatten().map(|age| (String::new(), *age));
     [
         gauge(
             "tally_canary_machine_up",

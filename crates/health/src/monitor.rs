@@ -112,15 +112,15 @@ async fn probe_external(browser: &Browser, targets: &Targets) -> ExternalChecks 
     let [first, second] = &targets.addresses;
     let probe = |site| OptionFuture::from(Option::as_ref(site).map(|it| browser.probe_address(it)));
     let results_site = targets.results_site.as_ref();
-    let results = OptionFuture::from(results_site.map(|it| browser.results_age(it)));
+    let results_age = OptionFuture::from(results_site.map(|it| browser.results_age(it)));
     let certificates = OptionFuture::from(results_site.map(|it| browser.certificates_at(it)));
-    let (first, second, results, results_probe) =
-        futures::join!(probe(first), probe(second), results, certificates);
+    let (first, second, results_age, results_probe) =
+        futures::join!(probe(first), probe(second), results_age, certificates);
     ExternalChecks {
         addresses: [first, second],
         results_site: targets.results_site.iter().map(Site::to_string).collect(),
         results_probe,
-        results,
+        results_age,
         backup: targets.backups.as_deref().map(newest_backup),
     }
 }

@@ -65,7 +65,7 @@ pub(crate) struct ExternalChecks {
     /// The certificates behind the readers' address.
     pub(crate) results_probe: Option<AddressProbe>,
     /// The age of the results at the readers' address in seconds, or why there are none.
-    pub(crate) results: Option<Result<u64, String>>,
+    pub(crate) results_age: Option<Result<u64, String>>,
     pub(crate) backup: Option<BackupState>,
 }
 
@@ -131,7 +131,7 @@ impl Snapshot {
     }
 
     /// The answers of all nodes in the last minute, if any node has told them.
-    pub(crate) fn last_minute(&self) -> Option<AnswerCounts> {
+    pub(crate) fn answer_counts(&self) -> Option<AnswerCounts> {
         let minutes = self.activities();
         let minutes = minutes.filter_map(|(_, activity)| activity.last_minute.as_ref());
         minutes.fold(None, |sum: Option<AnswerCounts>, minute| {

@@ -98,10 +98,10 @@ impl IssueCertificates {
             ordinal: self.ordinal,
         };
         let now = SystemClock::start().unix();
-        let api = ca.api(&node, &self.hosts, now)?;
-        let peer = ca.peer(&node, now)?;
-        let written = write(&self.folder, &[("api", &api), ("peer", &peer)])?;
-        if let Ok(description) = certificate::describe(&api.certificate) {
+        let api_pair = ca.api(&node, &self.hosts, now)?;
+        let peer_pair = ca.peer(&node, now)?;
+        let written = write(&self.folder, &[("api", &api_pair), ("peer", &peer_pair)])?;
+        if let Ok(description) = certificate::describe(&api_pair.certificate) {
             output.say(&format!("valid until {}", description.not_after));
         }
         output.files(&written)

@@ -68,15 +68,15 @@ pub(crate) struct Checkup {
     restartable: Vec<String>,
     /// The nodes that have not tested the path of a report.
     not_checked: Vec<String>,
-    early: Vec<EarlyReport>,
+    early_reports: Vec<EarlyReport>,
 }
 
 impl Doctor {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let (view, checkup) = self.run_checks(output).await?;
         if self.readiness_flags.readiness {
-            let list = self.build_checklist(output, &view, &checkup).await?;
-            return readiness::show(output, &list, &view);
+            let checklist = self.build_checklist(output, &view, &checkup).await?;
+            return readiness::show(output, &checklist, &view);
         }
         output.result("tally.doctor/v1", &checkup.json(), || checkup.text())?;
         Ok(health_exit(checkup.is_healthy(), &view))
@@ -95,10 +95,12 @@ impl Doctor {
         checkup: &Checkup,
     ) -> Outcome<Readiness> {
         let findings = (view, checkup.checks.as_slice());
-        let list = self
-            .readiness_flags
-            .checklist(output, &self.network, &self.pages, findings);
-        Box::pin(list).await.map(readiness::with_installed_paths)
+        let checklist =
+            self.readiness_flags
+                .checklist(output, &self.network, &self.pages, findings);
+        Box::pin(checklist)
+            .await
+            .map(readiness::with_installed_paths)
     }
 
     async fn run_checks(&self, output: Output) -> Outcome<(View, Checkup)> {
@@ -111,7 +113,7 @@ impl Doctor {
         if let Some(site) = &self.results_site {
             checkup.checks.push(check_results_site(site, &ca_pem).await);
         }
-        if !output.json && !checkup.early.is_empty() {
+        if !output.json && !checkup.early_reports.is_empty() {
             checkup.apply_wording(&Wording::default().with_zone_of(&self.network).await);
         }
         Ok((view, checkup))
@@ -127,12 +129,12 @@ impl Checkup {
         } else {
             checkup::run(view, now)
         };
-        let night = match view.leader() {
+        let night_state = match view.leader() {
             Ok(_) => effect::fetch(connections, "").await,
             Err(_) => None,
         };
-        let early = night.unwrap_or_default().early;
-        checks.extend(check_early(&early, &Wording::json()));
+        let early_reports = night_state.unwrap_or_default().early;
+        checks.extend(check_early_reports(&early_reports, &Wording::json()));
         let nodes: Vec<NodeAddress> = connections.addresses().cloned().collect();
         checks.extend(match pages {
             [] => phones(&nodes, false).await,
@@ -143,13 +145,13 @@ impl Checkup {
             checks,
             restartable: checkup::restartable(view),
             not_checked: untested.into_iter().map(str::to_owned).collect(),
-            early,
+            early_reports,
         }
     }
 
     /// Writes the times of early reports for people.
     fn apply_wording(&mut self, wording: &Wording) {
-        if let Some(new) = check_early(&self.early, wording)
+        if let Some(new) = check_early_reports(&self.early_reports, wording)
             && let Some(old) = self.checks.iter_mut().find(|it| it.check == new.check)
         {
             *old = new;
@@ -216,18 +218,18 @@ async fn check_results_site(site: &Site, ca_pem: &[u8]) -> Check {
 }
 
 /// A warning if reports came before the election opened.
-fn check_early(early: &[EarlyReport], wording: &Wording) -> Option<Check> {
+fn check_early_reports(early_reports: &[EarlyReport], wording: &Wording) -> Option<Check> {
     const MAX_NAMED: usize = 10;
-    let named = early.iter().take(MAX_NAMED).map(|report| {
+    let named = early_reports.iter().take(MAX_NAMED).map(|report| {
         let time = wording.time(UnixSeconds::new(report.time));
         let preposition = wording.screen_or_json("on", "at");
         format!("{} ({}) {preposition} {time}", report.name, report.unit)
     });
-    let more = early.len().saturating_sub(MAX_NAMED);
+    let more = early_reports.len().saturating_sub(MAX_NAMED);
     let names: Vec<String> = named
         .chain((more > 0).then(|| format!("and {more} more")))
         .collect();
-    (!early.is_empty()).then(|| Check {
+    (!early_reports.is_empty()).then(|| Check {
         check: "early_reports",
         verdict: Verdict::Warning,
         says: format!(
@@ -246,12 +248,12 @@ fn remedy(check: &Check) -> Option<String> {
 
 /// Replaces the paths of documents by those where the package has installed them, if this program is from the package.
 pub(crate) fn with_doc_paths(text: &str, program: &Path) -> String {
-    let Some(share) = installed_docs::share_folder(program) else {
+    let Some(share_folder) = installed_docs::share_folder(program) else {
         return text.to_owned();
     };
-    let share = share.display();
-    text.replace("ops/runbooks/", &format!("{share}/tally/runbooks/"))
-        .replace("docs/", &format!("{share}/doc/tally/"))
+    let share_folder = share_folder.display();
+    text.replace("ops/runbooks/", &format!("{share_folder}/tally/runbooks/"))
+        .replace("docs/", &format!("{share_folder}/doc/tally/"))
 }
 
 /// Parses `https://report.example`, `report.example` or an address with its port.

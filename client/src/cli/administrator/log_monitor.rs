@@ -151,8 +151,8 @@ impl LogMonitor {
             let answers = logs.iter().map(|log| log.proves(tree));
             let answers = join_all(answers).await;
             let count = |verdict| answers.iter().filter(|it| **it == Some(verdict)).count();
-            let is_common = |it: &bool| count(*it) >= majority;
-            [true, false].into_iter().find(is_common)
+            let has_majority = |it: &bool| count(*it) >= majority;
+            [true, false].into_iter().find(has_majority)
         };
         let current = newest.checkpoint();
         if majority_proves(current).await != Some(true) {

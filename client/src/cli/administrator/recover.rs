@@ -116,7 +116,7 @@ impl StartRecovery {
             election: &opened.election,
             key: &key,
         };
-        let refilled = self.recover(start, &opened, &leaves, output).await?;
+        let refill_summary = self.recover(start, &opened, &leaves, output).await?;
         let mut amendments = 0_usize;
         for receipt in opened.bundle.lost_amendments(&opened.election) {
             match effect::fetch(&connections, &receipt.leaf().text()).await {
@@ -128,8 +128,11 @@ impl StartRecovery {
                 )),
             }
         }
-        let night = effect::fetch_night_state(&connections).await;
-        if let Some(published) = night.map(|it| it.published).filter(|count| *count > 0) {
+        let night_state = effect::fetch_night_state(&connections).await;
+        if let Some(published) = night_state
+            .map(|it| it.published)
+            .filter(|count| *count > 0)
+        {
             warn(&format!(
                 "precincts that are published, as in the copy: {published}; if publishers have withheld results since, \
                  they must run `tally hold` again now"
@@ -144,7 +147,7 @@ impl StartRecovery {
             "nodes": nodes,
             "photographs": photographs,
             "amendments": amendments,
-            "refill": refilled,
+            "refill": refill_summary,
         });
         output.result("tally.recovered/v1", &json, || {
             let headquarters = HEADQUARTERS_ADVICE.replace("{photographs}", &photographs.to_string());
@@ -152,10 +155,12 @@ impl StartRecovery {
                 .then(|| format!("lost amendments that are in force again: {amendments}\n"));
             let amendments_line = amendments_line.unwrap_or_default();
             let next = "send lost reports again with `tally recover refill`";
-            let next = refilled.as_ref().map_or_else(|| next.to_owned(), RefillSummary::text);
+            let next = refill_summary.as_ref().map_or_else(|| next.to_owned(), RefillSummary::text);
             format!("{origin} continues from {leaves} leaves on {nodes} nodes; {next}\n{amendments_line}{headquarters}")
         })?;
-        Ok(refilled.as_ref().map_or(Exit::Done, RefillSummary::exit))
+        Ok(refill_summary
+            .as_ref()
+            .map_or(Exit::Done, RefillSummary::exit))
     }
 
     /// Gives the nodes the copy, and then the lost notes if there is a folder for their receipts.
@@ -185,9 +190,9 @@ impl StartRecovery {
         let (_, election) = newest.or_fail(Exit::NoAnswer, "no node sent the new bundle")?;
         let client = Client::new(start.connections.clone(), Arc::new(election));
         let log = refill::longest_log(start.connections).await;
-        let refilled = refill::send(&client, &notes, log.as_deref(), out).await?;
+        let refill_summary = refill::send(&client, &notes, log.as_deref(), out).await?;
         check(start.accept_only(manifest, &[], &clock).await)?;
-        Ok(Some(refilled))
+        Ok(Some(refill_summary))
     }
 }
 

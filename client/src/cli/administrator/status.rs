@@ -41,9 +41,9 @@ pub(super) struct StatusReport {
 impl ShowStatus {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let cluster = StatusReport::new(View::fetch_tested(&connections).await);
-        output.result("tally.status/v1", &cluster.json(), || cluster.text())?;
-        Ok(health_exit(cluster.problems.is_empty(), &cluster.view))
+        let report = StatusReport::new(View::fetch_tested(&connections).await);
+        output.result("tally.status/v1", &report.json(), || report.text())?;
+        Ok(health_exit(report.problems.is_empty(), &report.view))
     }
 }
 

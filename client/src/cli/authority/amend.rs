@@ -70,8 +70,8 @@ impl Act for AmendElection {
             edits.push(new_edit(EditSubject::Unit(id), new)?);
         }
         edits.sort_by(|one, other| one.subject().cmp(other.subject()));
-        check_list(&edits)?;
-        check_effect(&edits, &session.election)?;
+        check_fits_leaf(&edits)?;
+        check_applicable(&edits, &session.election)?;
         Ok(Leaf::Amend(Amend {
             header: session.header(),
             edits,
@@ -125,8 +125,8 @@ impl AmendElection {
                 let local_id = contest_rules.part_group(&group.id).unwrap_or(group.id);
                 group.id = lists::import::fitted(contest, &local_id);
             }
-            let id = contest_rules.whole_group(&group.id);
-            edits.push(new_edit(EditSubject::NewGroup(id), &group.name)?);
+            let qualified_id = contest_rules.whole_group(&group.id);
+            edits.push(new_edit(EditSubject::NewGroup(qualified_id), &group.name)?);
             groups.push(group);
         }
         Ok(edits)
@@ -158,8 +158,10 @@ fn find_candidate(rules: &Rules, contest: Option<ContestId>, input: &str) -> Out
     let mut choices = Vec::new();
     for contest_rules in rules.parts().filter(is_selected) {
         for group in contest_rules.groups() {
-            let id = contest_rules.whole_group(&group.id);
-            let full_name = rules.group(&id).map_or(&group.name, |it| &it.name);
+            let qualified_id = contest_rules.whole_group(&group.id);
+            let full_name = rules
+                .group(&qualified_id)
+                .map_or(&group.name, |it| &it.name);
             // `find` sees one name of each candidate: the one that the person may have meant.
             let name = if group.id.as_str() == input && rules.has_contests() {
                 input
@@ -168,7 +170,7 @@ fn find_candidate(rules: &Rules, contest: Option<ContestId>, input: &str) -> Out
             } else {
                 &group.name
             };
-            choices.push((id, name.to_owned()));
+            choices.push((qualified_id, name.to_owned()));
         }
     }
     let choices = choices.iter().map(|(id, name)| (id, name));
@@ -177,8 +179,8 @@ fn find_candidate(rules: &Rules, contest: Option<ContestId>, input: &str) -> Out
 
 /// `Ash` for `Governor: Ash`, which is how `tally election show` lists a candidate.
 fn without_contest<'n>(rules: &Rules, id: &GroupId, name: &'n str) -> &'n str {
-    let owner = rules.parts().find(|it| it.part_group(id).is_some());
-    owner
+    let contest_rules = rules.parts().find(|it| it.part_group(id).is_some());
+    contest_rules
         .and_then(Rules::contest)
         .and_then(|contest| name.trim().strip_prefix(&contest.name)?.strip_prefix(':'))
         .unwrap_or(name)
@@ -252,7 +254,7 @@ fn new_group(input: &str, groups: &[Group]) -> Outcome<Group> {
 }
 
 /// Checks that sorted edits fit into one leaf.
-fn check_list(edits: &[Edit]) -> Outcome<()> {
+fn check_fits_leaf(edits: &[Edit]) -> Outcome<()> {
     if edits.len() > Amend::MAX_EDITS {
         let what = format!("an amendment has at most {} changes", Amend::MAX_EDITS);
         return Err(Failure::usage(what).advise("make the others with a second command"));
@@ -269,7 +271,7 @@ fn check_list(edits: &[Edit]) -> Outcome<()> {
 }
 
 /// Refuses edits that the bundle shows to be impossible. Unlike the nodes, it ignores accents when it compares names.
-fn check_effect(edits: &[Edit], election: &Election) -> Outcome<()> {
+fn check_applicable(edits: &[Edit], election: &Election) -> Outcome<()> {
     let refusal = |why: String| {
         Failure::usage("this change is not possible")
             .why(why)

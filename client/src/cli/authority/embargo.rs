@@ -97,7 +97,7 @@ impl EmbargoOptions {
                 dialogue.filter(|output| output.can_ask()),
             ) {
                 (None, Some(_)) => Some(opening.ask_release()?),
-                (usual, _) => usual.clone(),
+                (default_time, _) => default_time.clone(),
             };
         }
         if let Some(time) = time {

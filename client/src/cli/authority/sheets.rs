@@ -70,7 +70,7 @@ impl PrintSheets {
             sheet.site_url = self.pages.as_deref();
         }
         let rules = election.latest().rules();
-        let kinds = kinds_of_spares(rules, &sheets);
+        let kinds = spare_sheet_rules(rules, &sheets);
         warn_of_missing_letters(rules, &sheets);
         let progress = Progress::start(output, "drawing", sheets.len(), "sheets");
         let document = pdf::sheets_with_spares_of(self.paper.into(), &election, &sheets, &kinds)
@@ -161,7 +161,7 @@ impl PrintSheets {
 }
 
 /// The kinds of sheets that the printed units have, or all kinds if only spares are printed.
-fn kinds_of_spares<'r>(rules: &'r Rules, sheets: &[ReportingSheet<'_>]) -> Vec<&'r Rules> {
+fn spare_sheet_rules<'r>(rules: &'r Rules, sheets: &[ReportingSheet<'_>]) -> Vec<&'r Rules> {
     let sheet_ids: BTreeSet<_> = sheets.iter().filter_map(|it| it.unit?.sheet()).collect();
     let kinds = rules
         .sheets()

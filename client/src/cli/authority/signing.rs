@@ -18,9 +18,9 @@ pub(crate) use assemble::Assemble;
 pub(crate) use sign::SignManifest;
 
 /// Checks that every signature so far is a valid one of the authority.
-fn check_signed(governing: &Manifest, input: &ManifestFile) -> Outcome<()> {
+fn check_signed(governing_version: &Manifest, input: &ManifestFile) -> Outcome<()> {
     for line in &input.signatures {
-        let mut keys = governing.keys_of(Role::Authority);
+        let mut keys = governing_version.keys_of(Role::Authority);
         let key = keys.find(|key| key.claims(line));
         if !key.is_some_and(|key| key.verifies(&input.text, line)) {
             return Err(Failure::invalid(format!(

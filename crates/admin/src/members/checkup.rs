@@ -243,10 +243,10 @@ fn check_margin(view: &View) -> Check {
         return check("margin", "", (Verdict::Failed, problems), remedy);
     };
     let voters = || leader.status().members.iter().filter(|member| member.voter);
-    let answering = voters().filter(|it| view::answers(leader.status(), it) && !it.unreached);
-    let answering: Vec<&str> = answering.map(|member| member.name.as_str()).collect();
-    let responding = answering.len();
-    let linked = links::largest_linked(view, &answering).len();
+    let responding_ids = voters().filter(|it| view::answers(leader.status(), it) && !it.unreached);
+    let responding_ids: Vec<&str> = responding_ids.map(|member| member.name.as_str()).collect();
+    let responding = responding_ids.len();
+    let linked = links::largest_linked(view, &responding_ids).len();
     let (total, needed) = (voters().count(), voters().count() / 2 + 1);
     let impact = if responding < needed || health::blackout(view).is_some() {
         "reporting has stopped"

@@ -32,9 +32,11 @@ pub async fn phones(servers: &[NodeAddress], is_explicit: bool) -> Option<Check>
         return None;
     }
     let problems = match as_browsers() {
-        Ok(trust) => {
-            let trust = Arc::new(trust);
-            let checks = servers.iter().map(|server| check_machines(server, &trust));
+        Ok(tls_config) => {
+            let tls_config = Arc::new(tls_config);
+            let checks = servers
+                .iter()
+                .map(|server| check_machines(server, &tls_config));
             let results = join_all(checks).await;
             let shared = shared_machine_faults(&results).filter(|_| is_explicit);
             let machines = servers.iter().zip(&results).flat_map(|(server, machines)| {
@@ -133,11 +135,11 @@ fn is_public(server: &NodeAddress) -> bool {
 }
 
 /// A browser may try only one of the machines behind a name, so each must answer.
-async fn check_machines(server: &NodeAddress, trust: &Arc<ClientConfig>) -> MachineChecks {
+async fn check_machines(server: &NodeAddress, tls_config: &Arc<ClientConfig>) -> MachineChecks {
     let host = host_of(server);
     let machines = machines_behind(server.as_str()).await;
     let checks = machines.into_iter().map(|address| async move {
-        let check = check_certificate(host, address, Arc::clone(trust)).await;
+        let check = check_certificate(host, address, Arc::clone(tls_config)).await;
         (Some(address), check)
     });
     let checks = join_all(checks).await;

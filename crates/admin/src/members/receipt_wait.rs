@@ -41,11 +41,12 @@ impl<'v> ReceiptWait<'v> {
 /// The id of the node that most nodes name as their leader. It may not answer the caller, or have lost its majority.
 pub fn named_leader(view: &View) -> Option<&str> {
     let statuses = || view.statuses();
-    let votes = statuses().filter_map(|it| Some((it, view::member(it, it.leader)?)));
+    let named_leaders = statuses().filter_map(|it| Some((it, view::member(it, it.leader)?)));
     // A node still names a dead leader until another one is elected.
-    let votes = votes.filter(|(_, it)| !it.unreached || view.node(&it.name).is_ok());
+    let named_leaders =
+        named_leaders.filter(|(_, it)| !it.unreached || view.node(&it.name).is_ok());
     let follower_count = |ordinal| statuses().filter(|it| it.leader == ordinal).count();
-    let (_, leader) = votes.max_by_key(|(it, _)| (follower_count(it.leader), it.term))?;
+    let (_, leader) = named_leaders.max_by_key(|(it, _)| (follower_count(it.leader), it.term))?;
     Some(&leader.name)
 }
 

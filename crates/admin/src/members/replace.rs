@@ -168,8 +168,9 @@ impl Controls<'_> {
             let next =
                 next_voters(leader.status(), &nodes).filter(|_| !leader.status().moves_voters);
             if let Some(next) = next {
-                let (expects, next) = (leader.status().membership_index, OrderVerb::Voters(next));
-                self.order(leader, expects, next).await?;
+                let (membership_index, next) =
+                    (leader.status().membership_index, OrderVerb::Voters(next));
+                self.order(leader, membership_index, next).await?;
             }
             Err(Error::NotInTime {
                 what: format!("`{spare}` to vote instead of `{old_node}`"),

@@ -11,13 +11,13 @@ use crate::wording::{counted, duration_text};
 /// The limits of `TallyReportsRefused`, `TallyReportsStopped`, `TallyQueueUnattended` and `TallyMailboxUnread`.
 const MIN_REFUSALS: u64 = 10;
 const STALLED_SECONDS: u64 = 900;
-const CALL_SECONDS: u64 = 900;
-const SHEET_SECONDS: u64 = 600;
-const MAILBOX_SECONDS: u64 = 120;
+const MAX_CALL_WAIT_SECONDS: u64 = 900;
+const MAX_SHEET_WAIT_SECONDS: u64 = 600;
+const MAX_UNREAD_SECONDS: u64 = 120;
 
 pub(super) fn refusals_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Refusals";
-    let Some(answers) = snapshot.last_minute() else {
+    let Some(answers) = snapshot.answer_counts() else {
         return Badge::NOT_CHECKED.row(NAME, "no node has sent its counts");
     };
     let counts = answers.refusals.values().copied();
@@ -80,9 +80,14 @@ pub(super) fn queue_rows(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Vec<
         return unchecked_rows("this machine is outside the nodes' `desks.networks`");
     };
     let mut rows = vec![
-        queue_row("call", desks.calls, CALL_SECONDS, diagnosis),
-        queue_row("photograph", desks.photographs, SHEET_SECONDS, diagnosis),
-        queue_row("review", desks.reviews, SHEET_SECONDS, diagnosis),
+        queue_row("call", desks.calls, MAX_CALL_WAIT_SECONDS, diagnosis),
+        queue_row(
+            "photograph",
+            desks.photographs,
+            MAX_SHEET_WAIT_SECONDS,
+            diagnosis,
+        ),
+        queue_row("review", desks.reviews, MAX_SHEET_WAIT_SECONDS, diagnosis),
     ];
     rows.extend(mailbox_row(desks, diagnosis));
     rows
@@ -107,7 +112,7 @@ fn queue_row(noun: &str, queue: Option<Queue>, max_seconds: u64, diagnosis: &mut
 fn mailbox_row(desks: &Desks, diagnosis: &mut Diagnosis) -> Option<Row> {
     let unread_seconds = desks.mailbox_silent_seconds?;
     let message = format!("unread for {}", duration_text(unread_seconds));
-    if unread_seconds <= MAILBOX_SECONDS {
+    if unread_seconds <= MAX_UNREAD_SECONDS {
         return Some(Badge::GOOD.row("Mailbox", message));
     }
     let problem = format!("the mailbox of photographs has been {message}");

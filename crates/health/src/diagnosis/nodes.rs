@@ -60,13 +60,13 @@ pub(super) fn diagnose(
         let nodes = snapshot.nodes.iter();
         return nodes.map(|it| outage_panel(it, culprit)).collect();
     }
-    let mut peer_only = 0;
+    let mut peer_only_count = 0;
     let mut panels = Vec::new();
     for (node, (_, status)) in snapshot.nodes.iter().zip(&view.nodes) {
         panels.push(match status {
             Ok(status) => responding_panel(node, status, snapshot, history),
             Err(_) if works_for_peers(node, snapshot, history) => {
-                peer_only += 1;
+                peer_only_count += 1;
                 closed_port_panel(node, diagnosis)
             }
             Err(failure) => unreachable_panel(node, failure, snapshot, history, diagnosis),
@@ -77,7 +77,7 @@ pub(super) fn diagnose(
         diagnosis.add("TallyLinkBroken", &fault);
     }
     add_early_warnings(snapshot, diagnosis);
-    check_majority(view, peer_only, diagnosis);
+    check_majority(view, peer_only_count, diagnosis);
     panels
 }
 
@@ -302,12 +302,12 @@ fn add_early_warnings(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
     }
 }
 
-/// `peer_only` nodes do not answer here, but vote and sign.
-fn check_majority(view: &View, peer_only: usize, diagnosis: &mut Diagnosis) {
+/// `peer_only_count` nodes do not answer here, but vote and sign.
+fn check_majority(view: &View, peer_only_count: usize, diagnosis: &mut Diagnosis) {
     let statuses = || view.statuses();
     let (total, needed) = (view.nodes.len(), view.nodes.len() / 2 + 1);
     let responding = statuses().count();
-    let signing = statuses().filter(|it| !signing::refuses(it)).count() + peer_only;
+    let signing = statuses().filter(|it| !signing::refuses(it)).count() + peer_only_count;
     let is_waiting =
         |it: &NodeStatus| it.ready && faults::find(it, &[Cause::ReceiptsPending]).is_some();
     let nodes = |count: usize| counted(count.try_into().unwrap_or(u64::MAX), "node");
@@ -335,8 +335,8 @@ fn check_majority(view: &View, peer_only: usize, diagnosis: &mut Diagnosis) {
         diagnosis.add("TallyReceiptsPending", message);
     } else {
         let ready = || statuses().filter(|it| it.ready).count();
-        let healthy =
-            Voters::of(view).map_or_else(ready, |it| it.healthy.len().min(ready())) + peer_only;
+        let healthy = Voters::of(view).map_or_else(ready, |it| it.healthy.len().min(ready()))
+            + peer_only_count;
         if healthy <= needed && healthy < total {
             diagnosis.raise_impact(Impact::NoMargin);
             if diagnosis.problems.is_empty() {

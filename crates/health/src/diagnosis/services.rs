@@ -10,8 +10,8 @@ use crate::wording::{counted, duration_text};
 const CANARY_LATE_SECONDS: u64 = 120;
 /// The limits of `TallyCanaryFailing`, `TallyBackupStale` and `TallyWitnessLagging`.
 const MAX_FAILED_TESTS: u64 = 2;
-const BACKUP_SECONDS: u64 = 3_600;
-const WITNESS_SECONDS: u64 = 120;
+const MAX_BACKUP_AGE_SECONDS: u64 = 3_600;
+const MAX_WITNESS_LAG_SECONDS: u64 = 120;
 
 /// The rows for the log and for the scripts.
 pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) -> [Row; 2] {
@@ -87,7 +87,7 @@ pub(super) fn results_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) 
     const NAME: &str = "What readers see";
     const RUNBOOK: &str = "TallyResultsStale";
     let site = &external.results_site;
-    match &external.results {
+    match &external.results_age {
         None => Badge::NOT_CHECKED.row(NAME, "no address was given"),
         Some(Ok(age)) if *age <= STALE_SECONDS => {
             Badge::GOOD.row(NAME, format!("{} old", duration_text(*age)))
@@ -113,7 +113,7 @@ pub(super) fn backup_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) -
         Some(BackupState::Unreadable) => {
             return Badge::NOT_CHECKED.row(NAME, "its folder cannot be read here");
         }
-        Some(BackupState::AgeSeconds(age)) if age <= BACKUP_SECONDS => {
+        Some(BackupState::AgeSeconds(age)) if age <= MAX_BACKUP_AGE_SECONDS => {
             return Badge::GOOD.row(NAME, format!("{} old", duration_text(age)));
         }
         Some(BackupState::AgeSeconds(age)) => (
@@ -145,7 +145,7 @@ pub(super) fn witness_rows(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Ve
             let problem = format!("{name} may have signed another history of the log");
             diagnosis.add("TallyWitnessConflict", &problem);
             State::Failed.badge("Conflict").row(name, "refuses the log")
-        } else if witness.waiting_seconds > WITNESS_SECONDS {
+        } else if witness.waiting_seconds > MAX_WITNESS_LAG_SECONDS {
             let problem = format!("{name} has signed nothing for {waited}");
             diagnosis.add("TallyWitnessLagging", &problem);
             State::Warning

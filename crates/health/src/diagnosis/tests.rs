@@ -75,7 +75,7 @@ fn healthy() -> Snapshot {
             ],
             results_site: "https://results.example".to_owned(),
             results_probe: None,
-            results: Some(Ok(2)),
+            results_age: Some(Ok(2)),
             backup: Some(BackupState::AgeSeconds(300)),
         },
         canary: None,
@@ -264,7 +264,7 @@ fn health_is_quiet_below_the_limits_of_the_alerts() {
     check(|it| it.refuse(9, 0), QUIET);
     check(|it| it.refuse(40, 40), QUIET);
     check(|it| it.activity().stalled_seconds = 900, QUIET);
-    check(|it| it.external.results = Some(Ok(30)), QUIET);
+    check(|it| it.external.results_age = Some(Ok(30)), QUIET);
 }
 
 #[test]
@@ -278,7 +278,7 @@ fn health_warns_beyond_the_limits_of_the_alerts() {
         ["have stopped", "TallyReportsStopped", "100 precincts"],
     );
     check(
-        |it| it.external.results = Some(Ok(31)),
+        |it| it.external.results_age = Some(Ok(31)),
         [ATTENTION, "TallyResultsStale", "31 seconds"],
     );
     check(

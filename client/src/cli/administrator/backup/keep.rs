@@ -62,17 +62,19 @@ impl KeepBackups {
         let save = async || self.save_once(output, &mut saved_names).await;
         let stats = SharedStats::default();
         let (sender, is_lost) = watch::channel(false);
-        if let Some(pin) = trust::expected_fingerprint(&self.remote.trust)? {
-            let memory = LogMonitor::new(self.to.clone(), self.remote.network.connect()?, pin);
+        if let Some(fingerprint) = trust::expected_fingerprint(&self.remote.trust)? {
+            let log_monitor =
+                LogMonitor::new(self.to.clone(), self.remote.network.connect()?, fingerprint);
             tokio::spawn(
-                memory.watch(move |comparison| _ = sender.send_replace(comparison.differs())),
+                log_monitor.watch(move |comparison| _ = sender.send_replace(comparison.differs())),
             );
         }
         if let Some(address) = self.metrics {
             let help =
                 "1 if the log lacks leaves of a checkpoint that the backup service has seen.";
-            let lost = move || gauge("tally_backup_log_lost", help, u8::from(*is_lost.borrow()));
-            let routes = stats.metrics_route(move |it| encode_metrics(it) + &lost());
+            let loss_gauge =
+                move || gauge("tally_backup_log_lost", help, u8::from(*is_lost.borrow()));
+            let routes = stats.metrics_route(move |it| encode_metrics(it) + &loss_gauge());
             listener::serve(address, routes).await?;
         }
         repeat(output, (self.every, None), &stats, save).await

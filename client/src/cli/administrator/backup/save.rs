@@ -108,24 +108,30 @@ pub(super) async fn save(
         return Err(save_failure(&WriteError::Exists(out.to_owned())));
     }
     let temporary = source::temporary_folder()?;
-    let pin = source::expected_fingerprint(&remote.trust, temporary.path())?;
+    let fingerprint = source::expected_fingerprint(&remote.trust, temporary.path())?;
     let sources = source::sources(output, &[], &remote.network, reader)?;
-    let (_, election) = source::fetch_bundle(&sources, pin, ActivationProof::ByReceipt).await?;
+    let (_, election) =
+        source::fetch_bundle(&sources, fingerprint, ActivationProof::ByReceipt).await?;
     let sources = longest_first(sources, &election).await;
-    let (log_copy, _) =
-        archive::download_log(temporary.path(), &sources, pin, ActivationProof::ByReceipt).await?;
+    let (log_copy, _) = archive::download_log(
+        temporary.path(),
+        &sources,
+        fingerprint,
+        ActivationProof::ByReceipt,
+    )
+    .await?;
     // The bundle was fetched again with the leaves, so it has every manifest version among them.
-    let (_, election) = auditor::log::packed::open(log_copy.folder(), Some(pin))
+    let (_, election) = auditor::log::packed::open(log_copy.folder(), Some(fingerprint))
         .or_fail(Exit::Invalid, "the log is not valid")?;
     let checkpoint = log_copy
         .checkpoint()
         .ok_or_else(|| Failure::new(Exit::CannotVerify, "there is no checkpoint yet"))?;
-    let endorsed =
+    let endorsement =
         judge(checkpoint, &election).or_fail(Exit::Invalid, "its checkpoint is not valid")?;
     let facts = Facts {
         election: &election,
         checkpoint: checkpoint.checkpoint(),
-        endorsed: &endorsed,
+        endorsed: &endorsement,
         taken: SystemClock::start().unix(),
     };
     let inventory = write(temporary.path(), out, &facts).map_err(|error| save_failure(&error))?;
@@ -140,8 +146,8 @@ async fn longest_first(sources: Vec<Source>, election: &Election) -> Vec<Source>
         let checkpoint = source.checkpoint().await.ok().flatten();
         let rank = checkpoint.and_then(|bytes| {
             let signed = SignedCheckpoint::parse(&bytes).ok()?;
-            let endorsed = judge(&signed, election).ok()?;
-            Some((signed.checkpoint().size, endorsed.level == Level::Final))
+            let endorsement = judge(&signed, election).ok()?;
+            Some((signed.checkpoint().size, endorsement.level == Level::Final))
         });
         ranked.push((rank, source));
     }

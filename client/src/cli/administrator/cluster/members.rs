@@ -277,8 +277,8 @@ impl ReplaceMember {
         };
         let clock = SystemClock::start();
         let mut version = 0;
-        let replacing = session.controls()?;
-        let replacing = replacing.replace(&replacement, &session.keys, |step| {
+        let controls = session.controls()?;
+        let replacing = controls.replace(&replacement, &session.keys, |step| {
             if let ReplaceStep::InForce(in_force) = step {
                 version = in_force;
             }

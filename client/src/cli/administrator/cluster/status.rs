@@ -279,13 +279,13 @@ fn problems(view: &View, members: &[MemberRow]) -> Vec<String> {
         }
         return problems;
     };
-    let is_named = |node: &str| {
+    let has_address = |node: &str| {
         let mut addresses = view.nodes.iter();
         addresses.any(|(address, _)| links::name_at(view, address) == Some(node))
     };
     for NodeStatus { node, role, .. } in voters.map(|member| &member.status) {
         match role.as_str() {
-            "silent" if !is_named(node) => problems.push(format!("{node} does not respond")),
+            "silent" if !has_address(node) => problems.push(format!("{node} does not respond")),
             "waiting" => problems.push(format!(
                 "{node} has lost its data directory and must be replaced: `tally cluster replace {node} --by SPARE`"
             )),

@@ -57,7 +57,7 @@ impl ReadinessFlags {
 
         let node_with_log = view.responding().find(|node| node.status().tree_size > 0);
         let Some(node) = view.leader().ok().or(node_with_log) else {
-            return Ok(unchecked_list().with(own_checks));
+            return Ok(unchecked_checklist().with(own_checks));
         };
         let prometheus = self.alerts.prometheus()?;
         own_checks.extend(match (&self.backups, &prometheus) {
@@ -84,7 +84,7 @@ impl ReadinessFlags {
 }
 
 /// The list if no node has the election. Backups and alerts cannot be matched with it either.
-fn unchecked_list() -> Readiness {
+fn unchecked_checklist() -> Readiness {
     let (cause, remedy) = ("no node with the election responds", "fix the nodes first");
     let list = Readiness::unknown(cause, remedy);
     let not_checked = |check: &Check| Check::not_checked(check.topic, cause, remedy);
@@ -94,7 +94,7 @@ fn unchecked_list() -> Readiness {
 
 /// A node's own checks. If none sends them, they are listed as not checked.
 async fn fetch_checklist(desks: &Desks) -> Readiness {
-    first_list(desks.readiness().await).unwrap_or_else(|error| {
+    first_checklist(desks.readiness().await).unwrap_or_else(|error| {
         let (cause, remedy) = match &error {
             NotDone::Refused { code, .. } if code == "403" => (
                 "this machine is outside the networks of headquarters".to_owned(),
@@ -130,7 +130,7 @@ async fn share_findings(
     let answers = desks.share_findings(&findings, key).await;
     let answers = answers.or_fail(Exit::Failed, NOT_SHARED)?;
     let stored_count = answers.iter().flatten().count();
-    let list = first_list(answers).map_err(|error| {
+    let list = first_checklist(answers).map_err(|error| {
         desk_failure(NOT_SHARED, &error).advise("without --key the command only prints the list")
     })?;
     let members = node.members.len();
@@ -165,7 +165,7 @@ fn truncate_evidence(mut check: Check) -> Check {
 }
 
 /// The first list, or else the first error.
-fn first_list(answers: Vec<Result<Readiness, NotDone>>) -> Result<Readiness, NotDone> {
+fn first_checklist(answers: Vec<Result<Readiness, NotDone>>) -> Result<Readiness, NotDone> {
     let first = answers.into_iter().min_by_key(Result::is_err);
     first.unwrap_or_else(|| Err(NotDone::Unavailable("there are no nodes".to_owned())))
 }

@@ -105,13 +105,13 @@ impl Credentials {
         if !self.files.iter().any(|it| keyfile::is_sealed_pem(&it.text)) {
             return Ok(None);
         }
-        let entered = self.ask_passphrase(output, passphrases)?;
+        let typed_passphrase = self.ask_passphrase(output, passphrases)?;
         for file in &mut self.files {
             if keyfile::is_sealed_pem(&file.text) {
-                file.text = secrets::open_pem(&file.path, &file.text, &entered)?;
+                file.text = secrets::open_pem(&file.path, &file.text, &typed_passphrase)?;
             }
         }
-        Ok(Some(entered))
+        Ok(Some(typed_passphrase))
     }
 
     /// Checks the files against the manifest, the host and each other; the failure lists all problems.
@@ -140,14 +140,14 @@ impl Credentials {
         &self,
         output: Output,
         passphrases: &Passphrases,
-        entered: Option<String>,
+        typed_passphrase: Option<String>,
     ) -> Outcome<Option<String>> {
         let keys = [self.key("log.key")?, self.key("cosigner.key")?];
         let sealed: Vec<_> = keys.into_iter().filter(KeyFile::is_sealed).collect();
         if sealed.is_empty() {
             return Ok(None);
         }
-        let text = entered.map_or_else(|| self.ask_passphrase(output, passphrases), Ok)?;
+        let text = typed_passphrase.map_or_else(|| self.ask_passphrase(output, passphrases), Ok)?;
         for key in sealed {
             let opened = Passphrase::parse(&text).and_then(|it| key.open(Some(&it)));
             opened
@@ -181,7 +181,7 @@ impl Credentials {
 
     /// Checks that both keys are in the node's line of a manifest version.
     fn check_keys(&self, id: &NodeId, election: &Election, problems: &mut Problems) -> Outcome<()> {
-        let lines: Vec<_> = lines_of(id, election).collect();
+        let lines: Vec<_> = manifest_lines(id, election).collect();
         let Some(newest) = lines.first() else {
             problems.add(
                 &format!("the manifest has no node `{id}`"),
@@ -236,7 +236,7 @@ impl Credentials {
             problems.add(&format!("`peer.crt` cannot be used: {error}"), &remedy);
             return;
         }
-        let Some(line) = lines_of(id, election).next() else {
+        let Some(line) = manifest_lines(id, election).next() else {
             return;
         };
         let uri = peer_uri(&NodeName {
@@ -275,7 +275,10 @@ impl Credentials {
 }
 
 /// The node's lines in all manifest versions, the newest first.
-fn lines_of<'e>(id: &'e NodeId, election: &'e Election) -> impl Iterator<Item = &'e NodeLine> {
+fn manifest_lines<'e>(
+    id: &'e NodeId,
+    election: &'e Election,
+) -> impl Iterator<Item = &'e NodeLine> {
     let manifests = election.versions().iter().rev().map(Version::manifest);
     let lines = manifests.flat_map(|manifest| manifest.nodes.iter().chain(&manifest.spares));
     lines.filter(move |line| line.id == *id)

@@ -86,9 +86,9 @@ impl InstallNode {
         let manifest = election.latest().manifest();
         let now = SystemClock::start().unix();
         let mut credentials = Credentials::find(&self.from, &self.id)?;
-        let entered = credentials.decrypt(output, &self.passphrases)?;
+        let typed_passphrase = credentials.decrypt(output, &self.passphrases)?;
         credentials.check(&self.id, election, &self.host, now)?;
-        let passphrase = credentials.passphrase(output, &self.passphrases, entered)?;
+        let passphrase = credentials.passphrase(output, &self.passphrases, typed_passphrase)?;
         for WitnessAddress { id, .. } in &self.witnesses {
             if !manifest.witnesses.iter().any(|line| line.id == *id) {
                 let what = format!("the manifest has no witness `{id}`");

@@ -74,12 +74,18 @@ impl NoteSources {
         // Copy `n` has the rank `2n + 1`. A receipt has the even rank after the copies that end before it.
         let mut ranked = Vec::new();
         let indexes: BTreeSet<u64> = receipts.iter().map(|it| it.index().get()).collect();
-        let ends = logs.iter().map(|log| log.leaves.len()).chain([copy_size]);
-        let ends: Vec<u64> = ends.filter_map(|end| u64::try_from(end).ok()).collect();
+        let log_sizes = logs.iter().map(|log| log.leaves.len()).chain([copy_size]);
+        let log_sizes: Vec<u64> = log_sizes
+            .filter_map(|end| u64::try_from(end).ok())
+            .collect();
         for receipt in &receipts {
             let index = receipt.index().get();
             let earlier_logs = logs.iter().filter(|log| log.precedes(receipt)).count();
-            let gap_start = ends.iter().filter(|end| **end <= index).max().unwrap_or(&0);
+            let gap_start = log_sizes
+                .iter()
+                .filter(|end| **end <= index)
+                .max()
+                .unwrap_or(&0);
             let name = format!("leaf {index} of the old log");
             let lost = LostNote::new(name, receipt.entry(), Some(index)).map(|note| LostNote {
                 follows_copy: receipt.lost().is_some(),
@@ -137,12 +143,12 @@ impl<'p> OtherLog<'p> {
         let leaves = log::read_leaves(folder)?;
         let signed = Folder::at(folder).checkpoint().ok().flatten();
         let signed = signed.filter(|it| it.checkpoint().root == log::root_of(&leaves));
-        let Some(endorsed) = signed.and_then(|it| judge(&it, election).ok()) else {
+        let Some(endorsement) = signed.and_then(|it| judge(&it, election).ok()) else {
             let what = format!("`{}` is no cosigned log of this election", folder.display());
             let advice = "`tally log verify --from DIR` names the cause";
             return Err(Failure::invalid(what).advise(advice));
         };
-        let cosigned_at = endorsed.signers.into_iter().map(|(_, time)| time).min();
+        let cosigned_at = endorsement.signers.into_iter().map(|(_, time)| time).min();
         Ok(Self {
             folder,
             leaves,

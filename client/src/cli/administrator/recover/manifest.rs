@@ -92,8 +92,11 @@ impl WriteManifest {
         files::make_folder(&self.out)?;
         let text = recovering.manifest.text();
         files::write_new(&self.out.join("manifest.txt"), text.as_bytes())?;
-        let [receipt, final_policy] = &recovering.policies;
-        files::write_new(&self.out.join("policy.receipt.txt"), receipt.as_bytes())?;
+        let [receipt_policy, final_policy] = &recovering.policies;
+        files::write_new(
+            &self.out.join("policy.receipt.txt"),
+            receipt_policy.as_bytes(),
+        )?;
         files::write_new(&self.out.join("policy.final.txt"), final_policy.as_bytes())?;
         let node_configs = match &self.development {
             Some(development) => {

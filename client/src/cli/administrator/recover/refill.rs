@@ -63,14 +63,16 @@ impl ResendLost {
             .ok_or_else(|| Failure::usage("no nodes were given").advise("give --nodes and --ca"))?;
         let connections = self.reader.add_to(output, connections)?;
         let log = longest_log(&connections).await;
-        let copy_size = copied_leaves(&opened.election);
-        let known = (log.as_deref().unwrap_or_default(), copy_size);
-        let notes = self.sources.notes(&opened, known, output)?;
+        let copy_size = recovered_size(&opened.election);
+        let current_log = (log.as_deref().unwrap_or_default(), copy_size);
+        let notes = self.sources.notes(&opened, current_log, output)?;
         let client = Client::new(connections, Arc::clone(&opened.election))
             .with_schedule(self.retry.schedule());
-        let refilled = send(&client, &notes, log.as_deref(), &self.out).await?;
-        output.result("tally.refilled/v1", &refilled, || refilled.text())?;
-        Ok(refilled.exit())
+        let refill_summary = send(&client, &notes, log.as_deref(), &self.out).await?;
+        output.result("tally.refilled/v1", &refill_summary, || {
+            refill_summary.text()
+        })?;
+        Ok(refill_summary.exit())
     }
 }
 
@@ -82,7 +84,7 @@ pub(super) async fn longest_log(connections: &Connections) -> Option<Vec<Vec<u8>
 }
 
 /// How many leaves the newest recovery has taken from its copy; zero if there was none.
-fn copied_leaves(election: &Election) -> usize {
+fn recovered_size(election: &Election) -> usize {
     let mut versions = election.versions().iter().rev();
     let recovered = versions.find_map(|it| it.manifest().recovered.as_ref());
     recovered.map_or(0, |it| usize::try_from(it.size.get()).unwrap_or(usize::MAX))
@@ -104,16 +106,18 @@ pub(super) async fn send(
         late_units: None,
     };
     let was_certified = triage.certification().await == "certified";
-    let mut refilled = RefillSummary::default();
+    let mut refill_summary = RefillSummary::default();
     for lost in notes {
         let list = match triage.decide(lost).await {
             Decision::Done => continue,
-            Decision::SignAgain => &mut refilled.sign_again,
-            Decision::AfterCertification => &mut refilled.after_certification,
+            Decision::SignAgain => &mut refill_summary.sign_again,
+            Decision::AfterCertification => &mut refill_summary.after_certification,
             Decision::Send => {
                 match resend(client, &lost.note, folder).await? {
-                    Ok(effect) => refilled.add(lost, effect, newer.as_deref(), election),
-                    Err(why) => refilled.not_sent.push(format!("{}: {why}", name_of(lost))),
+                    Ok(effect) => refill_summary.add(lost, effect, newer.as_deref(), election),
+                    Err(why) => refill_summary
+                        .not_sent
+                        .push(format!("{}: {why}", name_of(lost))),
                 }
                 continue;
             }
@@ -122,13 +126,13 @@ pub(super) async fn send(
         let effect = effect::fetch(connections, lost.note.text()).await;
         list.extend((!effect.is_some_and(|it| it.recorded)).then(|| name_of(lost)));
     }
-    refilled.changes_certified = was_certified && triage.certification().await != "certified";
-    Ok(refilled)
+    refill_summary.changes_certified = was_certified && triage.certification().await != "certified";
+    Ok(refill_summary)
 }
 
 /// The notes that the log has taken since the loss, without those that were sent again.
 fn newer_notes(log: &[Vec<u8>], lost: &[LostNote], election: &Election) -> Vec<LostNote> {
-    let start = match copied_leaves(election) {
+    let start = match recovered_size(election) {
         0 => lost.iter().filter_map(|it| it.index).min(),
         copy_size => u64::try_from(copy_size).ok(),
     };
@@ -178,9 +182,10 @@ impl Triage<'_> {
             }
             Decision::SignAgain
         } else if matches!(leaf, Leaf::Publish(_)) {
-            let night = effect::fetch_night_state(self.connections).await;
-            let night = night.unwrap_or_default();
-            let shows_all = night.published > 0 && night.published == night.reported;
+            let night_state = effect::fetch_night_state(self.connections).await;
+            let night_state = night_state.unwrap_or_default();
+            let shows_all =
+                night_state.published > 0 && night_state.published == night_state.reported;
             if shows_all {
                 Decision::Done
             } else {
@@ -194,8 +199,8 @@ impl Triage<'_> {
     }
 
     async fn certification(&self) -> String {
-        let night = effect::fetch_night_state(self.connections).await;
-        night.unwrap_or_default().certification
+        let night_state = effect::fetch_night_state(self.connections).await;
+        night_state.unwrap_or_default().certification
     }
 
     /// Whether this is a late report, or may refer to one. A new count has its own figures.
@@ -275,7 +280,7 @@ impl RefillSummary {
         }
     }
 
-    fn lists(&self) -> [(&'static str, &[String]); 6] {
+    fn sections(&self) -> [(&'static str, &[String]); 6] {
         [
             (
                 "these came while an act was lost that would have stopped them; reviewers must check them against the paper:",
@@ -302,7 +307,7 @@ impl RefillSummary {
     }
 
     pub(super) fn exit(&self) -> Exit {
-        let is_complete = self.lists().iter().all(|(_, list)| list.is_empty());
+        let is_complete = self.sections().iter().all(|(_, list)| list.is_empty());
         Exit::Refused.unless(is_complete && !self.changes_certified)
     }
 
@@ -317,7 +322,7 @@ impl RefillSummary {
         }));
         let changed = "the certified results have changed; publishers must check them, then close and certify again";
         lines.extend(self.changes_certified.then(|| changed.to_owned()));
-        for (heading, list) in self.lists() {
+        for (heading, list) in self.sections() {
             lines.extend((!list.is_empty()).then(|| heading.to_owned()));
             lines.extend(list.iter().map(|act| format!("  {act}")));
         }

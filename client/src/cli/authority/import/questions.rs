@@ -130,22 +130,22 @@ pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster, is_ver
 
 /// Shows the title and the lines that chairs will fill in.
 fn show_sheet(output: Output, rules: &Rules) {
-    let room = rules.form().room().iter().map(|it| it.name.as_str());
+    let precinct_lines = rules.form().room().iter().map(|it| it.name.as_str());
     let groups = rules.groups().iter().map(|group| group.name.as_str());
-    let lines = room.chain(groups).collect::<Vec<_>>().join("; ");
+    let lines = precinct_lines.chain(groups).collect::<Vec<_>>().join("; ");
     output.say(&format!("the sheet of `{}` has: {lines}", rules.title()));
 }
 
 /// Shows the lines of each contest.
 fn show_contests(output: Output, rules: &Rules) {
     let form = rules.form();
-    let room: Vec<&str> = form.room().iter().map(|it| it.name.as_str()).collect();
+    let precinct_lines: Vec<&str> = form.room().iter().map(|it| it.name.as_str()).collect();
     let mut lines = vec![format!("the sheets of `{}` have:", rules.title())];
-    lines.extend((!room.is_empty()).then(|| room.join("; ")));
+    lines.extend((!precinct_lines.is_empty()).then(|| precinct_lines.join("; ")));
     lines.extend(rules.parts().filter_map(|contest_rules| {
         let groups = contest_rules.groups().iter().map(|it| it.name.as_str());
-        let each_columns = contest_rules.each_columns().iter();
-        let names = groups.chain(each_columns.map(|it| it.name.as_str()));
+        let contest_columns = contest_rules.each_columns().iter();
+        let names = groups.chain(contest_columns.map(|it| it.name.as_str()));
         let names = names.collect::<Vec<_>>().join("; ");
         Some(format!("{}: {names}", contest_rules.contest()?.name))
     }));

@@ -110,11 +110,11 @@ impl Assemble {
             input,
         } = signed;
         let previous = versions.previous_version(&manifest)?;
-        let governing = previous.as_ref().unwrap_or(&manifest);
-        check_signed(governing, &input)?;
+        let governing_version = previous.as_ref().unwrap_or(&manifest);
+        check_signed(governing_version, &input)?;
         let note = signed_note(&input.text, input.signatures)?;
         let count = u64::try_from(note.signatures().len()).unwrap_or(u64::MAX);
-        let missing = governing.authority.threshold.saturating_sub(count);
+        let missing = governing_version.authority.threshold.saturating_sub(count);
         if missing == 0 {
             versions.add(&note)?;
         }

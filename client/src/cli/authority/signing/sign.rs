@@ -75,11 +75,11 @@ impl SignManifest {
         let input = read_manifest(file)?;
         let manifest = parse_manifest(&input.text, file)?;
         let previous = versions.previous_version(&manifest)?;
-        let governing = previous.as_ref().unwrap_or(&manifest);
+        let governing_version = previous.as_ref().unwrap_or(&manifest);
         versions.check_files(&manifest)?;
-        immutable_files::check_unchanged(governing, manifest.rules, manifest.roster.hash)?;
-        check_signed(governing, &input)?;
-        check_key(governing, key.verifier(), &input)?;
+        immutable_files::check_unchanged(governing_version, manifest.rules, manifest.roster.hash)?;
+        check_signed(governing_version, &input)?;
+        check_key(governing_version, key.verifier(), &input)?;
         let mut details = manifest_lines(&manifest, previous.as_ref(), &input.text);
         // Later versions cannot change these, and an amendment may have outdated the file.
         let files = versions.rules(&manifest).zip(versions.roster(&manifest));
@@ -118,12 +118,12 @@ impl SignManifest {
             .with("text_hash", b64::encode_hash(&note.text_hash()))
             .with("note", &out)
             .with("signers", signer_names(&note))
-            .with("needed", governing.authority.threshold);
+            .with("needed", governing_version.authority.threshold);
         output.result("tally.manifest-signed/v1", &facts, || {
             format!(
                 "signed by {}; {} must sign\n  note  {}",
                 signer_names(&note).join(" and "),
-                governing.authority.threshold,
+                governing_version.authority.threshold,
                 out.display()
             )
         })?;
@@ -131,14 +131,16 @@ impl SignManifest {
     }
 }
 
-fn check_key(governing: &Manifest, key: &VerifierKey, input: &ManifestFile) -> Outcome<()> {
-    let is_authority = governing
+fn check_key(governing_version: &Manifest, key: &VerifierKey, input: &ManifestFile) -> Outcome<()> {
+    let is_authority = governing_version
         .keys_of(Role::Authority)
         .any(|authority| authority.to_string() == key.to_string());
     if !is_authority {
         return Err(
-            Failure::usage(format!("`{}` is not a key of the authority", key.name()))
-                .why(format!("the authority is {}", authority_names(governing))),
+            Failure::usage(format!("`{}` is not a key of the authority", key.name())).why(format!(
+                "the authority is {}",
+                authority_names(governing_version)
+            )),
         );
     }
     if input.signatures.iter().any(|line| key.claims(line)) {

@@ -96,11 +96,11 @@ impl VersionFiles {
 
     /// Verifies the versions as every client does.
     fn verify(&self) -> Outcome<()> {
-        let pin = trust::bundle_fingerprint(&self.bundle).ok_or_else(|| {
+        let fingerprint = trust::bundle_fingerprint(&self.bundle).ok_or_else(|| {
             Failure::new(Exit::CannotVerify, "version 1 is missing")
                 .advise("give the folder of the bundle with --bundle DIR")
         })?;
-        Election::open(&self.bundle, pin)
+        Election::open(&self.bundle, fingerprint)
             .map(|_| ())
             .or_fail(Exit::Invalid, "the signed manifest is not valid")
     }

@@ -68,7 +68,8 @@ pub(super) async fn read<R>(
 pub(super) const READ_ERROR: &str = "cannot read the log";
 
 /// Something that every log with a manifest has.
-pub(super) fn require_some<T>(read: Result<Option<T>, Fault>) -> Outcome<T> {
-    read.or_fail(Exit::Failed, READ_ERROR)?
+pub(super) fn require_some<T>(result: Result<Option<T>, Fault>) -> Outcome<T> {
+    result
+        .or_fail(Exit::Failed, READ_ERROR)?
         .ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))
 }

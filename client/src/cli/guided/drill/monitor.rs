@@ -47,8 +47,8 @@ impl DrillMonitor<'_> {
                 leader,
                 unreachable: unreachable.clone(),
             };
-            if let Some(cue) = self.outage_instruction(&unreachable, last_poll..now).await {
-                self.announce(&cue);
+            if let Some(instruction) = self.outage_instruction(&unreachable, last_poll..now).await {
+                self.announce(&instruction);
             }
             // An unchanged entry saves the drill's clock for the next run.
             if now >= next_report || last_event.as_ref() != Some(&event) {
@@ -87,11 +87,11 @@ impl DrillMonitor<'_> {
             .then(|| format!("Switch it on again now: {}", unreachable.join(", ")))
     }
 
-    fn announce(&self, cue: &str) {
+    fn announce(&self, instruction: &str) {
         if self.output.quiet || self.output.json {
-            warn(cue);
+            warn(instruction);
         } else {
-            self.output.say(&format!("\n>>> {cue}\n"));
+            self.output.say(&format!("\n>>> {instruction}\n"));
         }
     }
 

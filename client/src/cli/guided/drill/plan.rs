@@ -87,8 +87,8 @@ impl PlanDrill {
                 phone: "515 555 0199".to_owned(),
             }],
         };
-        let nodes = log::node_source(&self.remote, &self.reader);
-        let drill = on_network(log::read(output, &nodes, |log| {
+        let log_source = log::node_source(&self.remote, &self.reader);
+        let drill = on_network(log::read(output, &log_source, |log| {
             self.write(output, log, &players)
         }));
         show(output, &drill.inspect_err(|_| target.clear())?)
@@ -101,8 +101,8 @@ impl PlanDrill {
         let seed = self
             .seed
             .unwrap_or_else(|| u32::from_le_bytes([a, b, c, d]).into());
-        let codes = &units::playable_codes(log, &self.chairs)?;
-        let sheets = self.units.sheets(seed, rules, roster, codes)?;
+        let telephone_codes = &units::playable_units_with_codes(log, &self.chairs)?;
+        let sheets = self.units.sheets(seed, rules, roster, telephone_codes)?;
         let can_photograph = self.can_photograph()?;
         let photographs = if can_photograph {
             self.photographs
@@ -143,7 +143,7 @@ impl PlanDrill {
             drill: &drill,
             rules,
             roster,
-            codes,
+            codes: telephone_codes,
         }
         .write()?;
         drill.save()?;

@@ -73,8 +73,8 @@ impl RunDrill {
         let _chairs_lock = self.reserve_chairs(&drill)?;
         let journal = drill.journal()?;
         on_network(async {
-            let nodes = log::node_source(&self.remote, &self.reader);
-            let read = log::read(output, &nodes, |log| {
+            let log_source = log::node_source(&self.remote, &self.reader);
+            let read = log::read(output, &log_source, |log| {
                 check_log(log, &drill)?;
                 Ok((log.election.clone(), self.units(log, &drill, &journal)?))
             });
@@ -161,7 +161,7 @@ impl RunDrill {
         }
         announce(output, drill, writer.now())?;
         let steps_done = &Cell::new(pace.finished.len());
-        let watch = DrillMonitor {
+        let monitor = DrillMonitor {
             output,
             drill,
             chairs: &chairs,
@@ -180,7 +180,7 @@ impl RunDrill {
         };
         tokio::select! {
             played = playing => played,
-            failure = watch.run() => failure,
+            failure = monitor.run() => failure,
         }
     }
 

@@ -55,15 +55,15 @@ impl ScoreDrill {
                 .advise(format!("run `{}`", drill.command("run"))));
         }
         on_network(async {
-            let evidence = ScoreInputs {
+            let inputs = ScoreInputs {
                 journal,
                 outbox: drill.notes()?,
                 exports: self.fetch_exports(output).await?,
             };
-            let (score, records) = &self.score(output, drill, &evidence).await?;
+            let (score, records) = &self.score(output, drill, &inputs).await?;
             let page = ScorePage {
                 drill,
-                journal: &evidence.journal,
+                journal: &inputs.journal,
                 records,
                 score,
             };
@@ -99,12 +99,12 @@ impl ScoreDrill {
         &self,
         output: Output,
         drill: &Drill,
-        evidence: &ScoreInputs,
+        inputs: &ScoreInputs,
     ) -> Outcome<(Score, Records)> {
         let mut source = self.source.clone();
         for _ in 0..FETCH_ATTEMPTS {
             if let Some(scored) =
-                log::read(output, &source, |log| score_log(drill, evidence, log)).await?
+                log::read(output, &source, |log| score_log(drill, inputs, log)).await?
             {
                 return Ok(scored);
             }
@@ -122,19 +122,19 @@ impl ScoreDrill {
 /// `None` if the log is older than the export.
 fn score_log(
     drill: &Drill,
-    evidence: &ScoreInputs,
+    inputs: &ScoreInputs,
     log: &VerifiedLog<'_>,
 ) -> Outcome<Option<(Score, Records)>> {
     let size = log.view.tree_size().or_fail(Exit::Failed, READ_ERROR)?;
     let size = size.get();
     let mut records = require_some(read_records(&log.view))?;
-    let totals = match evidence.exports.first() {
+    let totals = match inputs.exports.first() {
         None => None,
-        Some((head, _)) if head.tree_size > size => return Ok(None),
-        Some((head, _)) if head.tree_size == size => evidence.totals(&records),
-        Some((head, _)) => evidence.totals(&records_at(log, head.tree_size)?),
+        Some((export, _)) if export.tree_size > size => return Ok(None),
+        Some((export, _)) if export.tree_size == size => inputs.totals(&records),
+        Some((export, _)) => inputs.totals(&records_at(log, export.tree_size)?),
     };
-    let score = evidence.score(drill, &log.view, log.election, &mut records, totals);
+    let score = inputs.score(drill, &log.view, log.election, &mut records, totals);
     let score = score.or_fail(Exit::Failed, READ_ERROR)?.ok_or_else(|| {
         let what = format!("receipts are missing in {}", drill.quoted_path("outbox"));
         Failure::new(Exit::CannotVerify, what).advise("score in the folder in which the drill ran")

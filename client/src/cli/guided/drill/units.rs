@@ -111,7 +111,10 @@ fn warn_of_errors(rules: &Rules, sheets: &[(Unit, Worksheet)]) {
 }
 
 /// The units that have no report and no earlier drill, and whose valid cards are in the folder `chairs`.
-pub(super) fn playable_codes(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<TelephoneCodes> {
+pub(super) fn playable_units_with_codes(
+    log: &VerifiedLog<'_>,
+    chairs: &Path,
+) -> Outcome<TelephoneCodes> {
     const ADVICE: &str = "give this rehearsal's folder `sealed/chairs` with --chairs; after `tally rehearse` it is `chairs`";
     std::fs::read_dir(chairs)
         .or_unreadable(chairs)

@@ -67,9 +67,11 @@ impl Rehearsal {
             on_network(async { results::fetch(&cluster.network()?.connect()?, request).await })?;
         let unreported =
             usize::try_from(results::progress(&results).not_reported).unwrap_or(usize::MAX);
-        let usual = Workload::usual(unreported);
+        let default_workload = Workload::usual(unreported);
         let faults = (unreported / 2).min(Mistake::ALL.len());
-        let photographs = usual.photographs.min(drill_client::can_photograph().into());
+        let photographs = default_workload
+            .photographs
+            .min(drill_client::can_photograph().into());
         self.folder.remove(DRILL_FOLDER)?;
         self.folder.write(EXCLUDED_FILE, user_unit.as_str())?;
         cluster
@@ -80,7 +82,7 @@ impl Rehearsal {
             .option("--except", self.folder.path(EXCLUDED_FILE))
             .option("--minutes", minutes.to_string())
             .option("--faults", faults.to_string())
-            .option("--calls", usual.calls.min(1).to_string())
+            .option("--calls", default_workload.calls.min(1).to_string())
             .option("--photographs", photographs.to_string())
             .option("--paper", pdf::Paper::from(self.settings.paper).name())
             .run(output)

@@ -23,8 +23,13 @@ pub(super) async fn serve(rehearsal: &Rehearsal, proxy: &Proxy) -> Outcome<()> {
     let monitor = monitor.or_fail(Exit::Failed, "cannot start the health page")?;
     let address = proxy.public_address(rehearsal.settings.ports.health_address());
     listener::serve(address, monitor.latest().routes()).await?;
-    let pin = Fingerprint::of(*rehearsal.election.genesis());
-    LogMonitor::new(rehearsal.folder.path("health"), network.connect()?, pin).spawn_for(&monitor);
+    let fingerprint = Fingerprint::of(*rehearsal.election.genesis());
+    LogMonitor::new(
+        rehearsal.folder.path("health"),
+        network.connect()?,
+        fingerprint,
+    )
+    .spawn_for(&monitor);
     tokio::spawn(monitor.watch(|| None));
     Ok(())
 }

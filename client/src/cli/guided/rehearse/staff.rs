@@ -49,9 +49,10 @@ pub(super) fn activate_cards(output: Output, rehearsal: &Rehearsal) -> Outcome<(
             Failure::new(Exit::NoAnswer, message)
                 .advise("check that `tally` and `tally-node` have the same --version, and run the command again")
         })?;
-        let lists = notes_with_keys(&rehearsal.election, &cards(rehearsal)?, time, &registrar);
-        for list in lists.or_fail(Exit::Failed, message)? {
-            let answer = desks.ask(None, &list).await;
+        let staff_requests =
+            notes_with_keys(&rehearsal.election, &cards(rehearsal)?, time, &registrar);
+        for request in staff_requests.or_fail(Exit::Failed, message)? {
+            let answer = desks.ask(None, &request).await;
             answer.map_err(|error| desk_failure(message, &error))?;
         }
         Ok(())

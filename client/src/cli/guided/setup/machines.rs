@@ -187,16 +187,16 @@ impl SetupRun<'_> {
     /// Gets the machines' passphrase, and proves it by opening the private authority.
     pub(super) fn machines_passphrase(&self) -> Outcome<(String, Authority)> {
         const MAX_TRIES: usize = 3;
-        let source = self.options.expect_passphrase(self.output, MACHINES)?;
+        let passphrases = self.options.expect_passphrase(self.output, MACHINES)?;
         let (file, mut tries) = (self.folder.path("ca/ca.key"), 1);
         loop {
-            let input = source.text(self.output, std::iter::empty())?;
-            match secrets::open_pem(&file, &secrets::read_text(&file)?, &input) {
+            let passphrase_text = passphrases.text(self.output, std::iter::empty())?;
+            match secrets::open_pem(&file, &secrets::read_text(&file)?, &passphrase_text) {
                 Ok(key) => {
                     let certificate = self.folder.read("ca/ca.crt")?;
-                    return Ok((input, Authority::open(Pair { certificate, key })?));
+                    return Ok((passphrase_text, Authority::open(Pair { certificate, key })?));
                 }
-                Err(_) if source.needs_prompt() && tries < MAX_TRIES => {
+                Err(_) if passphrases.needs_prompt() && tries < MAX_TRIES => {
                     warn("wrong passphrase; type it again");
                 }
                 Err(failure) => return Err(failure),
@@ -277,9 +277,9 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
             .options("--passphrase-file", passphrase_files)
             .run(output)?;
     }
-    let unit = format!("tally-node@{id}");
-    start_service(&unit).advise(format!(
-        "`journalctl --unit {unit}` says why; then run this command again"
+    let service = format!("tally-node@{id}");
+    start_service(&service).advise(format!(
+        "`journalctl --unit {service}` says why; then run this command again"
     ))?;
     let address = api_address(&host);
     let instructions = if is_spare {
@@ -299,7 +299,7 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
     };
     Ok(NextStep {
         state: vec![
-            format!("{unit} runs, and starts with this machine."),
+            format!("{service} runs, and starts with this machine."),
             format!("Its election has the fingerprint {fingerprint}."),
         ],
         stage: if is_spare { Stage::Done } else { Stage::Start },
@@ -310,10 +310,10 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
 }
 
 /// Returns when the node has told systemd that it is ready.
-fn start_service(unit: &str) -> Outcome<()> {
-    let message = format!("the node is installed, but {unit} did not start");
+fn start_service(service: &str) -> Outcome<()> {
+    let message = format!("the node is installed, but {service} did not start");
     let result = Command::new("systemctl")
-        .args(["enable", "--now", "--", unit])
+        .args(["enable", "--now", "--", service])
         .output();
     let result = result.or_fail(Exit::Failed, &message)?;
     if result.status.success() {

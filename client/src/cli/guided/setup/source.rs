@@ -39,20 +39,20 @@ impl Setup {
         let imported = imported.map(|source| self.with_embargo(source, &opening, folder, output));
         let imported = imported.transpose()?;
         if manifest::is_signed(folder) {
-            let signed = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
+            let signed_files = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
             // The source still has the time that `ask_embargo_end` replaced.
-            let imported = imported.map(|(roster, rules)| match signed.1.embargo() {
+            let imported = imported.map(|(roster, rules)| match signed_files.1.embargo() {
                 Some(time) if embargo::check_time(&rules, opens).is_err() => {
                     (roster, rules.with_first_results(time.clone()))
                 }
                 Some(_) | None => (roster, rules),
             });
             if previous.as_ref() != Some(&answers)
-                || imported.is_some_and(|imported| imported != signed)
+                || imported.is_some_and(|imported| imported != signed_files)
             {
                 return Err(already_signed_failure(folder));
             }
-            if roster_and_rules(folder)? != signed {
+            if roster_and_rules(folder)? != signed_files {
                 warn(&format!(
                     "changes to roster.txt and rules.txt have no effect after signing; {AMEND_HINT}"
                 ));

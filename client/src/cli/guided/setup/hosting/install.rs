@@ -97,7 +97,8 @@ impl Installer<'_> {
         }
         self.hosting.accepts_terms = true;
         self.save()?;
-        run.machines_passphrase().map(|(input, _)| input)
+        run.machines_passphrase()
+            .map(|(passphrase_text, _)| passphrase_text)
     }
 
     /// Before the start a needed machine's failure ends the run. Afterwards the other machines are still served.

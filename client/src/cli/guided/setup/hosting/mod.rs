@@ -164,12 +164,12 @@ impl<'r> Installer<'r> {
             self.start_monitoring(&mut inspection)?;
         }
         Stage::Done.announce(output);
-        let list = self.check_readiness(&inspection)?;
+        let checklist = self.check_readiness(&inspection)?;
         let faults = inspection.faults(|_| true);
         let mut state: Vec<String> = faults.iter().map(|it| format!("✗ {it}")).collect();
         state.push(self.compare_log()?);
         state.extend(run.secret_reminders());
-        state.extend(readiness::verdict_lines(&list, &run.command()));
+        state.extend(readiness::verdict_lines(&checklist, &run.command()));
         let desks = match self.hosting.desk_networks.as_slice() {
             [] => {
                 "Setup has left /desk open to every network, so only cards protect it.".to_owned()
@@ -209,8 +209,10 @@ impl<'r> Installer<'r> {
             }
         }
         let was_installed = |id| self.hosting.installed.contains(id);
-        let is_bare = |it: &Server| it.session.is_none() || it.is_new();
-        if !self.hosting.nodes.iter().any(was_installed) && inspection.servers.iter().all(is_bare) {
+        let is_uninstalled = |it: &Server| it.session.is_none() || it.is_new();
+        if !self.hosting.nodes.iter().any(was_installed)
+            && inspection.servers.iter().all(is_uninstalled)
+        {
             self.hosting.round_trip_ms = self.hosting.round_trip_ms.max(inspection.round_trip_ms);
             output.say(&format!(
                 "the slowest round trip between two machines takes {} ms",
@@ -309,8 +311,8 @@ impl<'r> Installer<'r> {
         let comparison = on_network(async {
             let connections = self.cluster.network()?.connect()?;
             let folder = self.run.folder.path("checkpoints");
-            let mut memory = LogMonitor::new(folder, connections, self.cluster.fingerprint);
-            Ok(Box::pin(memory.check()).await)
+            let mut log_monitor = LogMonitor::new(folder, connections, self.cluster.fingerprint);
+            Ok(Box::pin(log_monitor.check()).await)
         })?;
         match comparison {
             Comparison::Same(message) => Ok(format!(

@@ -26,11 +26,14 @@ impl Installer<'_> {
         self.cluster.fetch_bundle(self.run.output)?;
         let first_id = self.hosting.nodes.first().map_or("", String::as_str);
         let log_key = LogKey::read(&folder.path(&format!("{MACHINES}/{first_id}/log.key")))?;
-        let (input, ca) = self.run.machines_passphrase()?;
+        let (passphrase_text, ca) = self.run.machines_passphrase()?;
         let machine = Machine::new_node(self.next_ordinal(), host);
-        let line = self
-            .run
-            .write_machine(&machine, &log_key, &ca, &parse_passphrase(&input)?)?;
+        let line = self.run.write_machine(
+            &machine,
+            &log_key,
+            &ca,
+            &parse_passphrase(&passphrase_text)?,
+        )?;
         folder.write("machines.txt", self.current_lines()? + &line)?;
         self.run
             .bundle_machine(&machine, self.cluster.fingerprint)?;
@@ -56,8 +59,8 @@ impl Installer<'_> {
         let origin = format!("{}/r{first_ordinal}", run.answers.origin);
         let parsed =
             Origin::parse_election(&origin).or_fail(Exit::Usage, "the new log cannot be named")?;
-        let (input, ca) = run.machines_passphrase()?;
-        let passphrase = parse_passphrase(&input)?;
+        let (passphrase_text, ca) = run.machines_passphrase()?;
+        let passphrase = parse_passphrase(&passphrase_text)?;
         let log_key = LogKey::new(&parsed, &passphrase)?;
         let machines: Vec<Machine<'_>> = (first_ordinal..)
             .zip(&hosts)
@@ -137,8 +140,8 @@ impl Installer<'_> {
     }
 }
 
-fn parse_passphrase(input: &str) -> Outcome<keyfile::Passphrase> {
-    keyfile::Passphrase::parse(input)
+fn parse_passphrase(passphrase_text: &str) -> Outcome<keyfile::Passphrase> {
+    keyfile::Passphrase::parse(passphrase_text)
         .or_fail(Exit::Usage, "the machines' passphrase cannot be used")
 }
 

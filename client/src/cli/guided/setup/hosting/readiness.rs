@@ -52,8 +52,8 @@ impl MonitorHost<'_> {
 impl Installer<'_> {
     pub(super) fn check_readiness(&mut self, inspection: &Inspection) -> Outcome<Readiness> {
         let server_of = |host: &String| inspection.servers.iter().find(|it| it.name.text == *host);
-        let watchers = self.hosting.watchers.iter().filter_map(server_of);
-        let watchers: Vec<MonitorHost<'_>> = watchers
+        let monitor_hosts = self.hosting.watchers.iter().filter_map(server_of);
+        let monitor_hosts: Vec<MonitorHost<'_>> = monitor_hosts
             .filter_map(|it| {
                 Some(MonitorHost {
                     label: it.label(),
@@ -63,20 +63,22 @@ impl Installer<'_> {
             .collect();
         let view = self.cluster.wait_for_view(|_| true)?;
         let leader = view.leader().ok();
-        let frozen = leader.map(|it| !it.status().allowed_builds.is_empty());
-        let mut list = self.checklist(&watchers, self.doctor_step())?;
-        if frozen.is_some() && inspection.faults(|it| it.is_required).is_empty() {
-            list = self.wait_for_services(&watchers, list)?;
-            if state_of(&list, Topic::Alerts) == Some(State::NotChecked) {
-                self.test_alerts(&watchers)?;
+        let is_frozen = leader.map(|it| !it.status().allowed_builds.is_empty());
+        let mut readiness = self.checklist(&monitor_hosts, self.doctor_step())?;
+        if is_frozen.is_some() && inspection.faults(|it| it.is_required).is_empty() {
+            readiness = self.wait_for_services(&monitor_hosts, readiness)?;
+            if state_of(&readiness, Topic::Alerts) == Some(State::NotChecked) {
+                self.test_alerts(&monitor_hosts)?;
             }
-            if frozen == Some(false) {
+            if is_frozen == Some(false) {
                 self.offer_freeze()?;
             }
-            list = self.checklist(&watchers, self.signed_doctor_step()?)?;
+            readiness = self.checklist(&monitor_hosts, self.signed_doctor_step()?)?;
         }
-        watchers.iter().try_for_each(|it| self.fetch_backup(it))?;
-        Ok(list)
+        monitor_hosts
+            .iter()
+            .try_for_each(|it| self.fetch_backup(it))?;
+        Ok(readiness)
     }
 
     fn doctor_step(&self) -> Step {
@@ -97,8 +99,8 @@ impl Installer<'_> {
     }
 
     /// The checklist, in which every watcher must pass. `doctor` asks the first.
-    fn checklist(&self, watchers: &[MonitorHost<'_>], doctor: Step) -> Outcome<Readiness> {
-        let Some((first_watcher, other_watchers)) = watchers.split_first() else {
+    fn checklist(&self, monitor_hosts: &[MonitorHost<'_>], doctor: Step) -> Outcome<Readiness> {
+        let Some((first_host, other_hosts)) = monitor_hosts.split_first() else {
             return self.run_doctor(doctor);
         };
         let with_code = |step: Step| {
@@ -106,19 +108,19 @@ impl Installer<'_> {
             let codes = self.hosting.alert_codes.iter().filter(|_| has_tunnel);
             step.options("--alert-code", codes.map(u32::to_string))
         };
-        let mut list = self.run_doctor(with_code(first_watcher.add_tunnels(doctor)))?;
-        for watcher in other_watchers {
-            let doctor = with_code(watcher.add_tunnels(self.doctor_step()));
+        let mut readiness = self.run_doctor(with_code(first_host.add_tunnels(doctor)))?;
+        for monitor_host in other_hosts {
+            let doctor = with_code(monitor_host.add_tunnels(self.doctor_step()));
             let checks = self.run_doctor(doctor)?.checks.into_iter();
             let is_worse = |it: &Check| {
                 [Topic::Alerts, Topic::Backup].contains(&it.topic)
                     && it.state != State::Proven
-                    && state_of(&list, it.topic) != Some(State::Missing)
+                    && state_of(&readiness, it.topic) != Some(State::Missing)
             };
             let worse: Vec<Check> = checks.filter(is_worse).collect();
-            list = list.with(worse);
+            readiness = readiness.with(worse);
         }
-        Ok(list)
+        Ok(readiness)
     }
 
     fn run_doctor(&self, doctor: Step) -> Outcome<Readiness> {
@@ -128,25 +130,25 @@ impl Installer<'_> {
 
     fn wait_for_services(
         &self,
-        watchers: &[MonitorHost<'_>],
-        mut list: Readiness,
+        monitor_hosts: &[MonitorHost<'_>],
+        mut readiness: Readiness,
     ) -> Outcome<Readiness> {
-        let is_starting = |list: &Readiness| {
+        let is_starting = |readiness: &Readiness| {
             let topics = [Topic::Phones, Topic::Canary, Topic::Alerts];
             topics
                 .iter()
-                .any(|it| state_of(list, *it) == Some(State::Missing))
-                || state_of(list, Topic::Backup) != Some(State::Proven)
+                .any(|it| state_of(readiness, *it) == Some(State::Missing))
+                || state_of(readiness, Topic::Backup) != Some(State::Proven)
         };
         let started_at = Instant::now();
-        if is_starting(&list) {
+        if is_starting(&readiness) {
             self.run.output.say("waiting for the first test reports, backups and alerts; this takes up to 3 minutes");
         }
-        while is_starting(&list) && started_at.elapsed() < STARTUP_TIMEOUT {
+        while is_starting(&readiness) && started_at.elapsed() < STARTUP_TIMEOUT {
             std::thread::sleep(POLL_INTERVAL);
-            list = self.checklist(watchers, self.doctor_step())?;
+            readiness = self.checklist(monitor_hosts, self.doctor_step())?;
         }
-        Ok(list)
+        Ok(readiness)
     }
 
     pub(super) fn alerts_target(&self) -> String {
@@ -158,7 +160,7 @@ impl Installer<'_> {
         }
     }
 
-    fn test_alerts(&mut self, watchers: &[MonitorHost<'_>]) -> Outcome<()> {
+    fn test_alerts(&mut self, monitor_hosts: &[MonitorHost<'_>]) -> Outcome<()> {
         let output = self.run.output;
         let target = self.alerts_target();
         output.say(&format!("{target}. Warn the person on call."));
@@ -168,22 +170,30 @@ impl Installer<'_> {
         if !is_wanted {
             return Ok(());
         }
-        for watcher in watchers {
-            let list =
-                self.run_doctor(watcher.add_tunnels(self.doctor_step()).flag("--test-alert"))?;
-            let alerts = list.checks.iter().filter(|it| it.topic == Topic::Alerts);
-            alerts.for_each(|it| output.say(&format!("{}: {}", watcher.label, it.says)));
+        for monitor_host in monitor_hosts {
+            let readiness = self.run_doctor(
+                monitor_host
+                    .add_tunnels(self.doctor_step())
+                    .flag("--test-alert"),
+            )?;
+            let alerts = readiness
+                .checks
+                .iter()
+                .filter(|it| it.topic == Topic::Alerts);
+            alerts.for_each(|it| output.say(&format!("{}: {}", monitor_host.label, it.says)));
         }
         if output.can_ask() {
-            watchers.iter().try_for_each(|it| self.ask_for_code(it))?;
+            monitor_hosts
+                .iter()
+                .try_for_each(|it| self.ask_for_code(it))?;
         }
         Ok(())
     }
 
-    fn ask_for_code(&mut self, watcher: &MonitorHost<'_>) -> Outcome<()> {
+    fn ask_for_code(&mut self, monitor_host: &MonitorHost<'_>) -> Outcome<()> {
         let question = format!(
             "The code in the test alert from {}, six digits (leave empty if none came)",
-            watcher.label
+            monitor_host.label
         );
         let parse = |input: &str| {
             let digits = input.replace([' ', '.'], "");
@@ -193,8 +203,12 @@ impl Installer<'_> {
         while let Some(code) = ask_or_parse(None, &question, parse)? {
             self.hosting.alert_codes.insert(code);
             self.save()?;
-            let list = self.checklist(std::slice::from_ref(watcher), self.doctor_step())?;
-            let mut alerts = list.checks.iter().filter(|it| it.topic == Topic::Alerts);
+            let readiness =
+                self.checklist(std::slice::from_ref(monitor_host), self.doctor_step())?;
+            let mut alerts = readiness
+                .checks
+                .iter()
+                .filter(|it| it.topic == Topic::Alerts);
             match alerts.find(|it| it.state != State::Proven) {
                 Some(check) => warn(&check.says),
                 None => break,
@@ -216,9 +230,9 @@ impl Installer<'_> {
     }
 
     /// The checklist names a machine that has no backup yet.
-    fn fetch_backup(&self, watcher: &MonitorHost<'_>) -> Outcome<()> {
-        let answer = watcher.ssh.run(BACKUP_SCRIPT).unwrap_or_else(|error| {
-            let label = watcher.label;
+    fn fetch_backup(&self, monitor_host: &MonitorHost<'_>) -> Outcome<()> {
+        let answer = monitor_host.ssh.run(BACKUP_SCRIPT).unwrap_or_else(|error| {
+            let label = monitor_host.label;
             warn(&format!(
                 "the backup of {label} was not copied to this computer: {error}"
             ));
@@ -234,22 +248,26 @@ impl Installer<'_> {
     }
 }
 
-fn state_of(list: &Readiness, topic: Topic) -> Option<State> {
-    Some(list.checks.iter().find(|it| it.topic == topic)?.state)
+fn state_of(readiness: &Readiness, topic: Topic) -> Option<State> {
+    Some(readiness.checks.iter().find(|it| it.topic == topic)?.state)
 }
 
 /// The verdict, and each item that is not proven with its remedy. `command` runs setup again.
-pub(super) fn verdict_lines(list: &Readiness, command: &str) -> Vec<String> {
-    let verdict = if list.verdict == Verdict::Ready {
+pub(super) fn verdict_lines(readiness: &Readiness, command: &str) -> Vec<String> {
+    let verdict = if readiness.verdict == Verdict::Ready {
         "READY"
     } else {
         "NOT READY"
     };
-    let (proven, total) = (list.count(State::Proven), list.checks.len());
+    let (proven, total) = (readiness.count(State::Proven), readiness.checks.len());
     let mut lines = vec![format!("{verdict}: {proven} of {total} items are proven.")];
     let program = std::env::current_exe().unwrap_or_default();
     let manual = with_doc_paths("docs/monitoring.md", &program);
-    for check in list.checks.iter().filter(|it| it.state != State::Proven) {
+    for check in readiness
+        .checks
+        .iter()
+        .filter(|it| it.state != State::Proven)
+    {
         let remedy = match (check.topic, check.state) {
             (Topic::Build, State::Missing) => {
                 format!(
