@@ -128,8 +128,8 @@ impl Ranking {
     pub fn is_settled(&self) -> bool {
         let is_filled = self.winners().elected.len() == usize::from(self.method().seats());
         let has_all_delegates = self.delegates().is_some_and(|it| {
-            let mut holders = it.allocations().flat_map(|seats| seats.by.keys());
-            it.open() == Delegates::ZERO && !holders.any(GroupId::has_several_people)
+            let mut delegate_holders = it.allocations().flat_map(|allocation| allocation.by.keys());
+            it.open() == Delegates::ZERO && !delegate_holders.any(GroupId::has_several_people)
         });
         !self.method().is_partial()
             && (is_filled || !self.elects())
@@ -176,8 +176,8 @@ impl Ranking {
         let mut sentences = vec![Sentence::new(kind, elected, String::new(), text)];
         if winners.elected.len() == usize::from(self.method().seats()) {
             sentences.extend(self.margin_sentence());
-            let tested = self.threshold_line();
-            sentences.extend(tested.and_then(|line| self.threshold_sentence(line, true)));
+            let threshold_line = self.threshold_line();
+            sentences.extend(threshold_line.and_then(|line| self.threshold_sentence(line, true)));
         } else {
             sentences.extend(self.unfilled_sentences(&winners));
         }
@@ -257,11 +257,12 @@ impl Ranking {
         let seats = usize::from(self.method().seats());
         let vacant = seats.saturating_sub(winners.elected.len());
         let mut causes = self.vacancy_causes(winners);
-        let short = self.threshold_line().filter(|it| it.seat == Seat::Short);
-        if short.is_some() || causes.is_empty() {
-            let none = || Sentence::plain("no_other_candidate", "No other candidate has a vote");
-            let needed = short.and_then(|line| self.threshold_sentence(line, true));
-            causes.push(needed.unwrap_or_else(none));
+        let line_below_threshold = self.threshold_line().filter(|it| it.seat == Seat::Short);
+        if line_below_threshold.is_some() || causes.is_empty() {
+            let no_other_candidate =
+                || Sentence::plain("no_other_candidate", "No other candidate has a vote");
+            let needed = line_below_threshold.and_then(|line| self.threshold_sentence(line, true));
+            causes.push(needed.unwrap_or_else(no_other_candidate));
             let mut text = "The party must settle how to fill the open seat".to_string();
             if vacant != 1 {
                 text.push('s');
@@ -317,7 +318,7 @@ impl Ranking {
 
     /// A line's votes beside those that the threshold demands.
     fn threshold_sentence(&self, line: &Line, is_final: bool) -> Option<Sentence> {
-        let (rule, threshold) = (self.method().needs()?.in_words(), self.threshold()?);
+        let (threshold_text, threshold) = (self.method().needs()?.in_words(), self.threshold()?);
         let numbers = [line.total.floor(), threshold.base, threshold.votes];
         let [votes, base, needed] = numbers.map(|it| with_commas(&it));
         let (name, share) = (self.join_names([line], ""), self.share_of_base(line)?);
@@ -344,7 +345,7 @@ impl Ranking {
                 format!("Not enough so far: {name} has {ratio} ({share}%). A winner needs"),
             ),
         };
-        let text = format!("{lead_in} {rule}, which is {needed}");
+        let text = format!("{lead_in} {threshold_text}, which is {needed}");
         Some(Sentence::new(kind, [line], votes, text).with_further_parts(vec![base, share, needed]))
     }
 

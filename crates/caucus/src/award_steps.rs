@@ -250,13 +250,15 @@ fn write_needed(
         numer: u128::from(attendees.get()).saturating_mul(u128::from(share.numerator())),
         denom: u128::from(share.denominator()),
     };
-    let room = people_text(attendees);
-    write!(f, "a group needs {share} of {room}: {exact}")?;
-    let fits = exact.whole() == u128::from(people.get());
+    let attendees_text = people_text(attendees);
+    write!(f, "a group needs {share} of {attendees_text}: {exact}")?;
+    let threshold_is_floor = exact.whole() == u128::from(people.get());
     match rounding {
         Rounding::Up if exact.remainder() > 0 => write!(f, ", rounded up to {people}"),
-        Rounding::Down if exact.remainder() > 0 && fits => write!(f, ", rounded down to {people}"),
-        Rounding::Up | Rounding::Down if fits => Ok(()),
+        Rounding::Down if exact.remainder() > 0 && threshold_is_floor => {
+            write!(f, ", rounded down to {people}")
+        }
+        Rounding::Up | Rounding::Down if threshold_is_floor => Ok(()),
         Rounding::Up | Rounding::Down => write!(f, ", but at least {people}"),
     }
 }
@@ -300,12 +302,15 @@ struct ShareDifference(Part);
 
 impl fmt::Display for ShareDifference {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let Part { above, below } = self.0;
-        let part = above.unsigned_abs();
-        match above.cmp(&0) {
+        let Part {
+            above: numer,
+            below: denom,
+        } = self.0;
+        let part = numer.unsigned_abs();
+        match numer.cmp(&0) {
             Ordering::Equal => f.write_str("exactly its share"),
-            Ordering::Greater => write!(f, "{part}/{below} more than its share"),
-            Ordering::Less => write!(f, "{part}/{below} less than its share"),
+            Ordering::Greater => write!(f, "{part}/{denom} more than its share"),
+            Ordering::Less => write!(f, "{part}/{denom} less than its share"),
         }
     }
 }

@@ -61,7 +61,8 @@ impl Rules {
 
     /// What the base of the threshold counts: `votes`, `ballots`, `ballots with a vote`, or the names of its columns.
     pub fn base_name(&self) -> String {
-        let Some(Base::Room(column, deducted)) = self.method().needs().map(|it| it.base) else {
+        let threshold = self.method().needs();
+        let Some(Base::Room(column, deducted)) = threshold.map(|it| it.base) else {
             return "votes".to_string();
         };
         let name = |id| self.form().column(id).map(|it| it.name.to_lowercase());
@@ -100,24 +101,27 @@ impl Rules {
     /// The base in an area's sums.
     pub(crate) fn base_terms_in(&self, rows: &[ResultRow]) -> BaseTerms {
         let row = |group: Option<&_>| rows.iter().find(|it| it.group.as_ref() == group);
-        let room = |column| {
+        let precinct_total = |column| {
             let mut numbers = self.form().room().iter().zip(&row(None)?.numbers);
             numbers.find_map(|(it, number)| (it.id == column).then_some(*number))
         };
         self.base_terms(
             |group| row(Some(group)).map_or(0, |it| it.sde.floor()),
-            |column| room(column).unwrap_or(0),
+            |column| precinct_total(column).unwrap_or(0),
         )
     }
 
     fn base_terms(
         &self,
         votes: impl Fn(&GroupId) -> u64,
-        room: impl Fn(ColumnId) -> u64,
+        precinct_total: impl Fn(ColumnId) -> u64,
     ) -> BaseTerms {
-        let (gross, deducted) = match self.method().needs().map(|it| it.base) {
+        let threshold = self.method().needs();
+        let (gross, deducted) = match threshold.map(|it| it.base) {
             None => (0, 0),
-            Some(Base::Room(column, deducted)) => (room(column), deducted.map_or(0, &room)),
+            Some(Base::Room(column, deducted)) => {
+                (precinct_total(column), deducted.map_or(0, &precinct_total))
+            }
             Some(Base::Votes) => {
                 let groups = self.groups().iter().filter(|it| !it.id.is_abstention());
                 let counts = groups.map(|it| votes(&it.id));

@@ -57,10 +57,12 @@ impl Basis {
         let mut results = Vec::with_capacity(rules.groups().len());
         let numbers_of = |column| (column, worksheet.numbers(column, rules));
         let mut columns: Vec<_> = form.columns().iter().map(|it| numbers_of(it.id)).collect();
-        let mut terms: Vec<_> = form.result().columns().map(numbers_of).collect();
+        let mut result_columns: Vec<_> = form.result().columns().map(numbers_of).collect();
         for group in rules.groups() {
             let awarded = rules_award.as_ref().map(|award| award.get(&group.id));
-            let figure = terms.iter_mut().filter_map(|(_, numbers)| numbers.next());
+            let figure = result_columns
+                .iter_mut()
+                .filter_map(|(_, numbers)| numbers.next());
             let figure = figure.fold(0, u64::saturating_add);
             let result = awarded.map_or(figure, Delegates::get);
             let numbers = columns.iter_mut().map(|(column, numbers)| {
@@ -77,8 +79,11 @@ impl Basis {
         }
         // With an award the numbers of the room are not added up.
         if rules.award().is_none() {
-            let room = form.room().iter();
-            push_rows(&mut rows, room.map(|it| worksheet.number(it.id, None)));
+            let precinct_columns = form.room().iter();
+            push_rows(
+                &mut rows,
+                precinct_columns.map(|it| worksheet.number(it.id, None)),
+            );
             results.resize(rows.len(), Delegates::ZERO);
         }
         Some(BasisSheet {

@@ -91,8 +91,10 @@ fn is_unlikely_by_chance(rules: &Rules, worksheet: &Worksheet) -> bool {
     let columns = rules.form().columns().iter();
     let cells = columns.flat_map(|column| worksheet.column(column.id));
     let filled = cells.filter(|(_, number)| *number > 0).count();
-    let is_several = rules.parts().count() > 1 || rules.form().columns().len() > 1;
-    is_several && votes > CHANCE_ROW_PEOPLE && (filled >= SHEET_MIN_CELLS || votes > MANY_VOTES)
+    let has_several_columns = rules.parts().count() > 1 || rules.form().columns().len() > 1;
+    has_several_columns
+        && votes > CHANCE_ROW_PEOPLE
+        && (filled >= SHEET_MIN_CELLS || votes > MANY_VOTES)
 }
 
 /// A column's name and every group with people, in order, and how many groups these are.

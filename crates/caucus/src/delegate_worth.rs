@@ -21,12 +21,14 @@ impl DelegateWorth {
     /// The whole number of delegates whose worth is nearest to the published equivalents. 0 if a delegate is worth
     /// nothing.
     pub fn nearest(self, published: RoundedSde) -> Option<Delegates> {
-        let delegate = self.numer.checked_mul(10_000)?;
+        let scaled_worth = self.numer.checked_mul(10_000)?;
         let scaled = u128::from(published.ten_thousandths())
             .checked_mul(self.denom)?
             .checked_mul(2)?
-            .checked_add(delegate)?;
-        let count = scaled.checked_div(delegate.checked_mul(2)?).unwrap_or(0);
+            .checked_add(scaled_worth)?;
+        let count = scaled
+            .checked_div(scaled_worth.checked_mul(2)?)
+            .unwrap_or(0);
         Delegates::new(u64::try_from(count).ok()?)
     }
 
@@ -42,11 +44,11 @@ impl DelegateWorth {
     /// was published.
     pub(crate) fn nearest_if_close(self, published: RoundedSde) -> Option<Delegates> {
         let count = self.nearest(published)?;
-        let delegate = self.numer.checked_mul(10_000)?;
-        let actual = u128::from(count.get()).checked_mul(delegate)?;
+        let scaled_worth = self.numer.checked_mul(10_000)?;
+        let actual = u128::from(count.get()).checked_mul(scaled_worth)?;
         let target = u128::from(published.ten_thousandths()).checked_mul(self.denom)?;
         let deviation = target.abs_diff(actual).checked_mul(100)?;
-        (deviation <= delegate).then_some(count)
+        (deviation <= scaled_worth).then_some(count)
     }
 }
 

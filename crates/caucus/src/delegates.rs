@@ -155,13 +155,17 @@ impl TieToBreak {
     /// Whether some way of settling the tie leads to this award.
     pub(crate) fn permits(&self, reported: &Reported) -> bool {
         let so_far = |group: &GroupId| self.so_far.get(group).copied().unwrap_or_default();
-        let is_drawn = |group: &GroupId| {
+        let is_chosen_by_chance = |group: &GroupId| {
             self.groups.contains(group)
                 && count_after_tie(so_far(group), self.kind) == Some(reported.get(group))
         };
         let mut groups = self.so_far.keys().chain(reported.groups());
-        let winners = self.groups.iter().filter(|group| is_drawn(group)).count();
-        groups.all(|group| reported.get(group) == so_far(group) || is_drawn(group))
+        let winners = self
+            .groups
+            .iter()
+            .filter(|group| is_chosen_by_chance(group))
+            .count();
+        groups.all(|group| reported.get(group) == so_far(group) || is_chosen_by_chance(group))
             && u64::try_from(winners) == Ok(self.prizes)
     }
 }
@@ -236,7 +240,11 @@ fn compute_award(rules: &Rules, unit: &Unit, counts: &Alignments, mut log: StepL
         attendees,
     });
     let groups = u64::try_from(viable.len()).unwrap_or(u64::MAX);
-    if groups > to_elect.get() && !rules.award().is_some_and(AwardRules::gives_each_one) {
+    if groups > to_elect.get()
+        && !rules
+            .award()
+            .is_some_and(AwardRules::guarantees_one_delegate)
+    {
         log.add(|| Step::TooManyGroups {
             viable: groups,
             elect: to_elect,

@@ -61,7 +61,9 @@ fn award_findings(unit: &Unit, rules: &Rules, counts: &Alignments) -> Vec<Findin
     let planned = delegates_to_elect(rules, unit, counts.attendees);
     let award = award_before_ties(rules, unit, counts);
     let threshold = threshold(rules, planned, counts.attendees);
-    let each_gets_one = rules.award().is_some_and(AwardRules::gives_each_one);
+    let each_gets_one = rules
+        .award()
+        .is_some_and(AwardRules::guarantees_one_delegate);
     let rows = group_rows(rules, counts);
     let seats = match threshold {
         Threshold::AtLeast { people: needed, .. } if each_gets_one => {
@@ -240,8 +242,8 @@ impl SheetFacts<'_> {
             let Some(target) = self.rows.iter().find(appeared) else {
                 continue;
             };
-            let mut marked = group_cells(&[ColumnId::FIRST, ColumnId::FINAL], source.group);
-            marked.extend(group_cells(
+            let mut cells = group_cells(&[ColumnId::FIRST, ColumnId::FINAL], source.group);
+            cells.extend(group_cells(
                 &[ColumnId::FIRST, ColumnId::FINAL],
                 target.group,
             ));
@@ -252,7 +254,7 @@ impl SheetFacts<'_> {
                 target.group,
                 target.last
             );
-            findings.push(Finding::new(FindingCode::ColumnSwap, marked, figures));
+            findings.push(Finding::new(FindingCode::ColumnSwap, cells, figures));
         }
     }
 
@@ -266,9 +268,9 @@ impl SheetFacts<'_> {
         for row in &self.rows {
             let (group, first, last) = (row.group, row.first, row.last);
             let mut report = |code| {
-                let marked = group_cells(&[ColumnId::FIRST, ColumnId::FINAL], group);
+                let cells = group_cells(&[ColumnId::FIRST, ColumnId::FINAL], group);
                 let figures = alloc::format!("first {first}, final {last}, needed {needed}");
-                findings.push(Finding::new(code, marked, figures));
+                findings.push(Finding::new(code, cells, figures));
             };
             if is_locked && first >= needed && last < first {
                 report(FindingCode::ViableLostVotes);

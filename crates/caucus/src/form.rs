@@ -22,8 +22,8 @@ pub const MAX_CELLS: usize = 256;
 /// INVARIANT: every id is unique, and sums name only columns of the form.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Form {
-    pub(crate) room: Vec<Column>,
-    pub(crate) each: Vec<Column>,
+    pub(crate) precinct_columns: Vec<Column>,
+    pub(crate) contest_columns: Vec<Column>,
     pub(crate) columns: Vec<Column>,
     pub(crate) result: Sum,
     pub(crate) checks: Vec<Check>,
@@ -72,8 +72,8 @@ impl Form {
             name: name.into(),
         };
         Self {
-            room: alloc::vec![column(ColumnId::ATTENDEES, "people present")],
-            each: Vec::new(),
+            precinct_columns: alloc::vec![column(ColumnId::ATTENDEES, "people present")],
+            contest_columns: Vec::new(),
             columns: alloc::vec![
                 column(ColumnId::FIRST, "first alignment"),
                 column(ColumnId::FINAL, "final alignment"),
@@ -86,12 +86,12 @@ impl Form {
 
     /// The numbers of the whole room, in the order of the paper.
     pub fn room(&self) -> &[Column] {
-        &self.room
+        &self.precinct_columns
     }
 
     /// The numbers that each contest has once, in the order of the paper. Empty without contests.
     pub fn each(&self) -> &[Column] {
-        &self.each
+        &self.contest_columns
     }
 
     /// The numbers of each group, in the order of the paper.
@@ -111,7 +111,11 @@ impl Form {
 
     /// A column of the room, the contests or the groups.
     pub fn column(&self, id: ColumnId) -> Option<&Column> {
-        let mut all = self.room.iter().chain(&self.each).chain(&self.columns);
+        let mut all = self
+            .precinct_columns
+            .iter()
+            .chain(&self.contest_columns)
+            .chain(&self.columns);
         all.find(|column| column.id == id)
     }
 
@@ -119,8 +123,8 @@ impl Form {
     /// small.
     pub(crate) fn for_contest(&self, omitted: Option<ColumnId>) -> Self {
         let mut form = self.clone();
-        form.room.append(&mut form.each);
-        form.room.retain(|it| Some(it.id) != omitted);
+        form.precinct_columns.append(&mut form.contest_columns);
+        form.precinct_columns.retain(|it| Some(it.id) != omitted);
         for check in &mut form.checks {
             if let Some(index) = check.left.0.iter().position(|id| Some(*id) == omitted) {
                 check.left.0.remove(index);
@@ -163,10 +167,10 @@ impl fmt::Display for Sum {
 /// The lines of the rule file that define the form.
 impl fmt::Display for Form {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for column in &self.room {
+        for column in &self.precinct_columns {
             writeln!(f, "room {} {}", column.id, column.name)?;
         }
-        for column in &self.each {
+        for column in &self.contest_columns {
             writeln!(f, "each {} {}", column.id, column.name)?;
         }
         for column in &self.columns {

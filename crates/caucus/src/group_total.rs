@@ -39,7 +39,7 @@ impl Rules {
     }
 
     /// The numbers of the room. Empty with an award, which does not add them up.
-    pub(crate) fn numbers_of_room(&self, rows: &[GroupTotal]) -> Vec<u64> {
+    pub(crate) fn precinct_column_totals(&self, rows: &[GroupTotal]) -> Vec<u64> {
         let columns = self.form().columns().len().div_ceil(ROW_WIDTH);
         let offset = columns.saturating_mul(self.groups().len());
         let rows = rows.get(offset..).unwrap_or_default().iter();

@@ -38,7 +38,7 @@ impl Ranking {
     /// The headline, with these sentences about the line that the threshold tests.
     pub(crate) fn leader_sentences(
         &self,
-        threshold_text: impl Fn(&Line) -> Vec<Sentence>,
+        threshold_sentences: impl Fn(&Line) -> Vec<Sentence>,
     ) -> Vec<Sentence> {
         let (first, _) = self.first();
         let write_ins = self.lines().iter().find(|it| it.group.is_write_ins());
@@ -60,7 +60,7 @@ impl Ranking {
             return vec![Sentence::new(kind, &[], String::new(), text.into())];
         }
         if let Some(answer) = self.in_favour() {
-            return threshold_text(answer);
+            return threshold_sentences(answer);
         }
         let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Out);
         let ahead_count = take_prefix(seated, |it| it.total >= write_ins).len();
@@ -77,7 +77,11 @@ impl Ranking {
             1 => vec![self.lead_sentence()],
             seats => self.seat_sentences(seats.into(), seated),
         };
-        sentences.extend(self.threshold_line().into_iter().flat_map(threshold_text));
+        sentences.extend(
+            self.threshold_line()
+                .into_iter()
+                .flat_map(threshold_sentences),
+        );
         sentences.extend(write_ins);
         sentences
     }
@@ -93,12 +97,12 @@ impl Ranking {
     /// A line's share of the threshold's base, in percent. It has more than one decimal if rounding would carry it
     /// across the threshold. `None` without a threshold.
     pub fn share_of_base(&self, line: &Line) -> Option<String> {
-        let (rule, needed) = (self.method().needs()?, self.threshold()?);
+        let (threshold, needed) = (self.method().needs()?, self.threshold()?);
         let votes = line.total.floor();
         let answer = self.in_favour();
-        let is_tested = answer.map_or_else(|| line.group.can_lead(), |it| it == line);
-        let share = if is_tested {
-            rule.percent(votes, needed.base)
+        let threshold_applies = answer.map_or_else(|| line.group.can_lead(), |it| it == line);
+        let share = if threshold_applies {
+            threshold.percent(votes, needed.base)
         } else {
             percent(votes, needed.base, 1)
         };
@@ -144,7 +148,7 @@ impl Ranking {
     /// Whether a line has enough votes to `pass` or to `win`. `None` without a threshold.
     fn threshold_verdict(&self, line: &Line) -> Option<Sentence> {
         let verb = self.in_favour().map_or("win", |_| "pass");
-        let (rule, needed) = (self.method().needs()?.in_words(), self.threshold()?);
+        let (threshold, needed) = (self.method().needs()?.in_words(), self.threshold()?);
         let votes = line.total.floor();
         let (kind, verdict) = match (votes >= needed.votes, verb) {
             (true, "pass") => ("passes", "Enough"),
@@ -156,7 +160,7 @@ impl Ranking {
         let [votes, base, needed] = [votes, needed.base, needed.votes].map(|it| with_commas(&it));
         let (name, noun) = (self.join_names([line], ""), &self.base_name);
         let text = format!(
-            "{verdict} to {verb}: {name} has {votes} of {base} {noun} ({share}%); {rule} is {needed}"
+            "{verdict} to {verb}: {name} has {votes} of {base} {noun} ({share}%); {threshold} is {needed}"
         );
         Some(Sentence::new(kind, [line], votes, text).with_further_parts(vec![base, share, needed]))
     }

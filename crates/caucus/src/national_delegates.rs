@@ -194,9 +194,9 @@ impl Delegation {
 
     pub(crate) fn allocate(&self, votes: &Votes, seats: Delegates) -> Allocation {
         let qualified = self.qualified(votes);
-        let total: Sde = qualified.iter().map(|(_, tally)| (*tally).clone()).sum();
-        let shares = qualified.iter().map(|(group, tally)| {
-            let (whole, remainder) = tally.share_of(&total, seats);
+        let total: Sde = qualified.iter().map(|(_, count)| (*count).clone()).sum();
+        let shares = qualified.iter().map(|(group, count)| {
+            let (whole, remainder) = count.share_of(&total, seats);
             (*group, whole, remainder)
         });
         let mut shares: Vec<(&GroupId, Delegates, Sde)> = shares.collect();

@@ -126,7 +126,8 @@ impl Ranking {
         let mut ranking = Self::of_area(part, rows, withdrawn)?;
         let method = part.method().effective();
         if method != Method::default() {
-            let answer = method.needs().and_then(|_| part.answer_in_favour());
+            let threshold = method.needs();
+            let answer = threshold.and_then(|_| part.answer_in_favour());
             let answer = answer.map(|it| &it.id);
             let answer = ranking.lines.iter().find(|it| Some(&it.group) == answer);
             ranking.in_favour = answer.map(|line| line.place);
@@ -137,28 +138,30 @@ impl Ranking {
         Some(ranking)
     }
 
-    /// The ranking of a whole contest with its national delegates. The `doubted` sheets are as in
+    /// The ranking of a whole contest with its national delegates. The `doubtful_sheets` are as in
     /// [`Self::with_doubtful_sheets`].
     pub fn of_contest<'s>(
         (part, roster): (&Rules, &Roster),
         results: &Results,
         withdrawn: &[GroupId],
-        doubted: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, &'s Worksheet)> + Clone,
+        doubtful_sheets: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, &'s Worksheet)>
+        + Clone,
     ) -> Option<Self> {
         let mut ranking = Self::of(part, &results.statewide, withdrawn)?
-            .with_doubtful_sheets(part, doubted.clone());
+            .with_doubtful_sheets(part, doubtful_sheets.clone());
         if let Some(apportionment) = part
             .delegation()
             .and_then(|_| Apportionment::new(part, results))
         {
-            let mut trimmed = apportionment.clone();
-            for (unit, votes, _) in doubted.clone() {
-                trimmed.remove(roster.district_of(part, unit), votes);
+            let mut without_doubtful = apportionment.clone();
+            for (unit, votes, _) in doubtful_sheets.clone() {
+                without_doubtful.remove(roster.district_of(part, unit), votes);
             }
-            if trimmed != apportionment
-                && trimmed.delegates().seats_by_part() != apportionment.delegates().seats_by_part()
+            if without_doubtful != apportionment
+                && without_doubtful.delegates().seats_by_part()
+                    != apportionment.delegates().seats_by_part()
             {
-                ranking.delegates_being_checked = doubted.count();
+                ranking.delegates_being_checked = doubtful_sheets.count();
             }
             ranking.apportionment = Some(apportionment);
         }
@@ -254,26 +257,28 @@ impl Ranking {
         mut self,
         sheets: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, BaseTerms)>,
     ) -> Self {
-        let (mut trimmed, mut units) = (self.clone(), Vec::new());
+        let (mut without_doubtful, mut units) = (self.clone(), Vec::new());
         for (unit, sdes, base) in sheets {
             units.push(unit.clone());
-            trimmed.base = trimmed.base.without(base);
-            for line in &mut trimmed.lines {
+            without_doubtful.base = without_doubtful.base.without(base);
+            for line in &mut without_doubtful.lines {
                 if let Some(sde) = sdes.get(&line.group) {
                     line.total = line.total.minus(sde).unwrap_or_default();
                 }
             }
         }
-        trimmed.assign_seats();
+        without_doubtful.assign_seats();
         let seats = |it: &Self| {
             let lines = it.seated().into_iter();
             lines.map(|it| (it.place, it.seat)).collect::<Vec<_>>()
         };
         let is_contested = self.candidates().len() > usize::from(self.method.seats())
             || self.threshold().is_some();
-        let (with, without) = (self.winners(), trimmed.winners());
+        let (with, without) = (self.winners(), without_doubtful.winners());
         let have_write_ins = with.write_ins_could_win || without.write_ins_could_win;
-        if is_contested && seats(&trimmed) != seats(&self) || have_write_ins && with != without {
+        if is_contested && seats(&without_doubtful) != seats(&self)
+            || have_write_ins && with != without
+        {
             self.being_checked = units;
         }
         self
@@ -325,7 +330,8 @@ impl Ranking {
     /// The threshold in votes, if there is one.
     pub fn threshold(&self) -> Option<VotesNeeded> {
         let base = self.base.base();
-        let votes = self.method.needs()?.of(base);
+        let threshold = self.method.needs()?;
+        let votes = threshold.of(base);
         Some(VotesNeeded { votes, base })
     }
 

@@ -75,10 +75,14 @@ impl Results {
             let district = county.district.as_ref();
             let district = district.and_then(|id| self.districts.get_mut(id));
             let sums = district.into_iter().flatten().chain(&mut self.statewide);
-            let tests = self.counties.get(&county.id).map_or(&[][..], Vec::as_slice);
+            let test_line_rows = self.counties.get(&county.id).map_or(&[][..], Vec::as_slice);
             for sum in sums {
-                let test = tests.iter().filter(|row| row.group == sum.group);
-                for (sum, number) in sum.numbers.iter_mut().zip(test.flat_map(|it| &it.numbers)) {
+                let test_line_row = test_line_rows.iter().filter(|row| row.group == sum.group);
+                for (sum, number) in sum
+                    .numbers
+                    .iter_mut()
+                    .zip(test_line_row.flat_map(|it| &it.numbers))
+                {
                     *sum = sum.saturating_sub(*number);
                 }
             }
@@ -213,11 +217,11 @@ fn result_rows(
         }
     });
     let mut rows: Vec<ResultRow> = groups.collect();
-    let room = rules.numbers_of_room(sums);
-    if rules.award().is_none() && !room.is_empty() {
+    let precinct_totals = rules.precinct_column_totals(sums);
+    if rules.award().is_none() && !precinct_totals.is_empty() {
         rows.push(ResultRow {
             group: None,
-            numbers: room,
+            numbers: precinct_totals,
             sde: Sde::zero(),
         });
     }

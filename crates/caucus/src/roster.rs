@@ -442,8 +442,8 @@ impl Unit {
         let id = &self.id;
         match &self.kind {
             Kind::Precinct { size, .. } => {
-                let elects = size.is_some_and(|size| (1..=MAX_DELEGATES).contains(&size));
-                if rules.award().is_some() && !elects {
+                let has_valid_size = size.is_some_and(|size| (1..=MAX_DELEGATES).contains(&size));
+                if rules.award().is_some() && !has_valid_size {
                     let what = "elects 1 to 10000 delegates, and its line has another number";
                     return Err(alloc::format!("precinct `{id}` {what}"));
                 }

@@ -90,7 +90,7 @@ pub use award::{
     ViabilityStep,
 };
 pub use contests::{ContestHeading, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS};
-use contests::{ContestScope, ContestTerms};
+use contests::{ContestScope, ContestSettings};
 pub use delegation::{DelegateRounding, Delegation};
 pub use method::{Base, Method, Needs};
 pub(crate) use parse::parse_district;
@@ -118,7 +118,7 @@ pub struct Rules {
     delegation: Option<Delegation>,
     groups: Vec<Group>,
     national: Option<National>,
-    extent: ContestScope,
+    scope: ContestScope,
 }
 
 /// A preference group.
@@ -163,7 +163,7 @@ impl Rules {
     #[must_use]
     pub fn with_first_results(mut self, time: LocalTime) -> Self {
         self.first_results = Some(time);
-        self.with_shared_heading()
+        self.with_parts_rebuilt()
     }
 
     /// When the embargo is expected to end, if the election has one. Only publishers end it, never the clock.
@@ -175,14 +175,14 @@ impl Rules {
     pub fn with_embargo(mut self) -> Option<Self> {
         self.first_results.as_ref()?;
         self.has_embargo = true;
-        Some(self.with_shared_heading())
+        Some(self.with_parts_rebuilt())
     }
 
     /// The same rules without an embargo.
     #[must_use]
     pub fn without_embargo(mut self) -> Self {
         self.has_embargo = false;
-        self.with_shared_heading()
+        self.with_parts_rebuilt()
     }
 
     /// Whether the ledger applies the stricter rules that keep one key from changing a result or lifting a hold.
@@ -194,21 +194,21 @@ impl Rules {
     #[must_use]
     pub fn with_safeguards(mut self) -> Self {
         self.has_safeguards = true;
-        self.with_shared_heading()
+        self.with_parts_rebuilt()
     }
 
     /// The same rules without safeguards.
     #[must_use]
     pub fn without_safeguards(mut self) -> Self {
         self.has_safeguards = false;
-        self.with_shared_heading()
+        self.with_parts_rebuilt()
     }
 
     /// The same rules with another number of headquarters.
     #[must_use]
     pub fn with_telephone(mut self, telephone: Telephone) -> Self {
         self.telephone = Some(telephone);
-        self.with_shared_heading()
+        self.with_parts_rebuilt()
     }
 
     /// How this count is won. With contests, ask each part.
@@ -219,7 +219,9 @@ impl Rules {
     /// The same rules, in which these counts are [partial](Method::is_partial) and no others.
     #[must_use]
     pub fn with_partial(self, is_partial: impl Fn(&Self) -> bool) -> Self {
-        self.with_terms(|part, terms| terms.method = terms.method.with_partial(is_partial(part)))
+        self.with_settings(|part, settings| {
+            settings.method = settings.method.with_partial(is_partial(part))
+        })
     }
 
     /// How this count divides national delegates. With contests, ask each part. An award has [`Self::national`].
@@ -232,26 +234,26 @@ impl Rules {
         self,
         delegation_of: impl Fn(&Self) -> Option<Delegation>,
     ) -> Result<Self, String> {
-        let rules = self.with_terms(|part, terms| terms.delegation = delegation_of(part));
+        let rules = self.with_settings(|part, settings| settings.delegation = delegation_of(part));
         Self::parse(&rules.to_string()).map_err(|error| error.what)
     }
 
-    fn with_terms(mut self, change: impl Fn(&Self, &mut ContestTerms)) -> Self {
+    fn with_settings(mut self, change: impl Fn(&Self, &mut ContestSettings)) -> Self {
         if !self.has_contests() {
-            let mut terms = self.terms();
-            change(&self, &mut terms);
-            (self.method, self.delegation) = (terms.method, terms.delegation);
+            let mut settings = self.settings();
+            change(&self, &mut settings);
+            (self.method, self.delegation) = (settings.method, settings.delegation);
             return self;
         }
         let mut outline = self.outline();
         for (part, (heading, _)) in self.parts().zip(&outline.contests) {
-            change(part, outline.terms.entry(heading.id).or_default());
+            change(part, outline.settings.entry(heading.id).or_default());
         }
         self.with_outline(outline)
     }
 
-    fn terms(&self) -> ContestTerms {
-        ContestTerms {
+    fn settings(&self) -> ContestSettings {
+        ContestSettings {
             omitted: self.omitted_column(),
             method: self.method,
             delegation: self.delegation.clone(),
@@ -277,7 +279,7 @@ impl Rules {
     /// Whether a sheet has this cell.
     pub fn has(&self, cell: &Cell) -> bool {
         let columns = match &cell.group {
-            None => self.form.room.as_slice(),
+            None => self.form.precinct_columns.as_slice(),
             Some(group) if self.group(group).is_some() => &self.form.columns,
             Some(contest) => self.columns_in_row(contest),
         };
@@ -286,8 +288,12 @@ impl Rules {
 
     /// Every cell of a sheet, in the order of the paper: the room, then contest by contest and column by column.
     pub fn cells(&self) -> impl Iterator<Item = Cell> {
-        let room = self.form.room.iter().map(|column| Cell::total(column.id));
-        room.chain(self.cells_of_parts())
+        let precinct_cells = self
+            .form
+            .precinct_columns
+            .iter()
+            .map(|column| Cell::total(column.id));
+        precinct_cells.chain(self.cells_of_parts())
     }
 
     /// How delegates are awarded. `None` in a count.
@@ -359,9 +365,9 @@ impl fmt::Display for Rules {
         if let Some(award) = &self.award {
             if self.form.is_explicit() {
                 writeln!(f, "award {}", award.variant)?;
-                writeln!(f, "uses attendees {}", award.reads.attendees)?;
-                writeln!(f, "uses first {}", award.reads.first)?;
-                writeln!(f, "uses final {}", award.reads.last)?;
+                writeln!(f, "uses attendees {}", award.inputs.attendees)?;
+                writeln!(f, "uses first {}", award.inputs.first)?;
+                writeln!(f, "uses final {}", award.inputs.last)?;
             }
             write!(f, "{award}")?;
         }

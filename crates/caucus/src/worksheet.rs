@@ -216,7 +216,7 @@ impl Worksheet {
 impl RawWorksheet {
     /// Checks the sheet for this unit under these rules. The error lists all problems at once.
     pub fn check(&self, unit: &Unit, rules: &Rules) -> Result<Worksheet, Vec<Problem>> {
-        let (election, rules) = (rules, rules.of_unit(unit));
+        let (election_rules, rules) = (rules, rules.of_unit(unit));
         let mut problems = Vec::new();
         if self.unit != unit.id.as_str() {
             let (stated, actual) = (&self.unit, &unit.id);
@@ -233,10 +233,10 @@ impl RawWorksheet {
         check_unknown(&self.room, rules.form().room(), "", &mut problems);
         for row in self.groups.keys() {
             let id = GroupId::parse(row).ok();
-            let is_in = |rules: &Rules| id.as_ref().and_then(|id| rules.row_name(id)).is_some();
-            if !is_in(election) {
+            let has_row = |rules: &Rules| id.as_ref().and_then(|id| rules.row_name(id)).is_some();
+            if !has_row(election_rules) {
                 problems.push(problem(row, "there is no such group"));
-            } else if !is_in(rules) {
+            } else if !has_row(rules) {
                 problems.push(problem(row, "this precinct does not have that contest"));
             }
         }
@@ -286,10 +286,13 @@ impl RawTie {
         };
         let groups: BTreeSet<GroupId> = self.groups.iter().map(to_id).collect::<Result<_, _>>()?;
         let settled_for = to_id(&self.settled_for)?;
-        let chances = rules.award().map_or(&[][..], AwardRules::chances);
-        if !chances.contains(&self.by) {
-            let chances: Vec<&str> = chances.iter().map(|chance| chance.as_str()).collect();
-            return Err(match chances.as_slice() {
+        let games_of_chance = rules.award().map_or(&[][..], AwardRules::chances);
+        if !games_of_chance.contains(&self.by) {
+            let games_of_chance: Vec<&str> = games_of_chance
+                .iter()
+                .map(|chance| chance.as_str())
+                .collect();
+            return Err(match games_of_chance.as_slice() {
                 [] => "a count has no ties to settle".to_string(),
                 all => {
                     alloc::format!("it is settled by {}, not by {}", all.join(" or "), self.by)

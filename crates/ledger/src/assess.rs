@@ -62,10 +62,10 @@ pub(crate) fn update_changed_unit<T: Tables>(
     let hashes = |figures| CountHashes::new(rules.of_unit(unit), figures);
     let (new_hashes, old_hashes) = (figures.map(hashes), old_figures.as_ref().map(hashes));
     if !is_same_head {
-        let new_rows = new_hashes
+        let hashes_and_leaf = new_hashes
             .as_ref()
             .zip(status.head().map(|head| head.index));
-        replace_hashes(draft, &unit.id, old_hashes.as_ref(), new_rows);
+        replace_hashes(draft, &unit.id, old_hashes.as_ref(), hashes_and_leaf);
     }
 
     let hash = new_hashes.and_then(|it| it.all);

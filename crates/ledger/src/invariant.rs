@@ -72,10 +72,10 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
         return Err(violation(Table::Node, "the root does not match the nodes"));
     }
     let statuses = rows::STATUSES.all(tables)?.into_iter();
-    let heads = statuses.filter_map(|(_, status)| status.head);
+    let current_reports = statuses.filter_map(|(_, status)| status.head);
     // For most heads the two are the same leaf.
-    let leaves: BTreeSet<_> = heads
-        .flat_map(|head| [head.head.index, head.figures])
+    let leaves: BTreeSet<_> = current_reports
+        .flat_map(|head| [head.head.index, head.figures_leaf])
         .collect();
     for index in leaves {
         let leaf = merkle::leaf_hash(&view.leaf(index)?.unwrap_or_default());
@@ -267,14 +267,14 @@ fn checked_figures<T: Tables>(
     let is_valid = is_for_unit(&head)
         && match (row.origin, &*head) {
             (HeadOrigin::Submitted, Leaf::Submission(submission)) => {
-                submission.seq == row.head.seq && row.figures == row.head.index
+                submission.seq == row.head.seq && row.figures_leaf == row.head.index
             }
             (HeadOrigin::Adopted, Leaf::Recanvass(count) | Leaf::Recount(count)) => {
-                count.adopt == Answered::Yes && row.figures == row.head.index
+                count.adopt == Answered::Yes && row.figures_leaf == row.head.index
             }
             (HeadOrigin::Taken, Leaf::Review(review)) => {
-                let taken_leaf = rows::leaf(tables, row.figures)?.unwrap_or_default();
-                is_for_unit(&*rows::parsed_leaf(tables, row.figures)?)
+                let taken_leaf = rows::leaf(tables, row.figures_leaf)?.unwrap_or_default();
+                is_for_unit(&*rows::parsed_leaf(tables, row.figures_leaf)?)
                     && review.decision == Decision::Take(merkle::leaf_hash(&taken_leaf))
             }
             (HeadOrigin::Submitted | HeadOrigin::Taken | HeadOrigin::Adopted, _) => false,

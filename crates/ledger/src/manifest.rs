@@ -322,25 +322,25 @@ fn keys_in_version<T: Tables>(
     draft: &Draft<'_, T>,
     manifest: &Manifest,
 ) -> Result<Vec<ListedKey>, Fault> {
-    let mut chairs = Vec::new();
+    let mut unit_keys = Vec::new();
     for (unit, slot, vkey) in stored_roll(draft, manifest)?.keys() {
         let key = VerifierKey::parse_enrolled(vkey)
             .map_err(|_| corrupt(Table::File, "a key of the roll does not parse"))?;
-        chairs.push((unit.clone(), slot, key));
+        unit_keys.push((unit.clone(), slot, key));
     }
-    Ok(listed_keys(manifest, chairs))
+    Ok(listed_keys(manifest, unit_keys))
 }
 
 /// The people of a manifest, then the chairs of its roll.
 fn listed_keys(
     manifest: &Manifest,
-    chairs: impl IntoIterator<Item = (UnitId, Slot, VerifierKey)>,
+    unit_keys: impl IntoIterator<Item = (UnitId, Slot, VerifierKey)>,
 ) -> Vec<ListedKey> {
     let people = manifest.keys.iter();
     let people = people.map(|PersonKey { role, key }| (key.clone(), Place::Role(*role)));
-    let chairs = chairs.into_iter();
-    let chairs = chairs.map(|(unit, slot, key)| (key, Place::Slot { unit, slot }));
-    people.chain(chairs).collect()
+    let unit_keys = unit_keys.into_iter();
+    let unit_keys = unit_keys.map(|(unit, slot, key)| (key, Place::Slot { unit, slot }));
+    people.chain(unit_keys).collect()
 }
 
 fn stored_roll<T: Tables>(draft: &Draft<'_, T>, manifest: &Manifest) -> Result<Roll, Fault> {

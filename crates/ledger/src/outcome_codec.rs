@@ -19,7 +19,7 @@ use crate::outcome::{Effect, Head, LeafRef, Outcome};
 /// Which head follows the leaf.
 #[derive(Clone, Copy)]
 enum HeadForm {
-    Head,
+    Required,
     Optional,
     None,
 }
@@ -28,10 +28,10 @@ const REFUSED_KIND: u8 = 7;
 
 fn wire_form(effect: Effect) -> (u8, HeadForm) {
     match effect {
-        Effect::Recorded => (1, HeadForm::Head),
-        Effect::Corrected => (2, HeadForm::Head),
+        Effect::Recorded => (1, HeadForm::Required),
+        Effect::Corrected => (2, HeadForm::Required),
         Effect::Rival => (3, HeadForm::Optional),
-        Effect::Superseded => (4, HeadForm::Head),
+        Effect::Superseded => (4, HeadForm::Required),
         Effect::AlreadyRecorded => (5, HeadForm::Optional),
         Effect::Applied => (6, HeadForm::Optional),
         Effect::Stray => (8, HeadForm::None),
@@ -47,10 +47,10 @@ impl Outcome {
                 let (kind, form) = wire_form(*effect);
                 leaf.write(writer.byte(kind));
                 match (form, head) {
-                    (HeadForm::Head, Some(head)) => head.write(&mut writer),
+                    (HeadForm::Required, Some(head)) => head.write(&mut writer),
                     (HeadForm::None, _) => {}
                     // Without its head a report cannot be decoded; the reader reports that.
-                    (HeadForm::Head | HeadForm::Optional, head) => head.write(&mut writer),
+                    (HeadForm::Required | HeadForm::Optional, head) => head.write(&mut writer),
                 }
             }
             Self::Refused { refusal, head } => {
@@ -78,7 +78,7 @@ impl Outcome {
                 effect,
                 leaf: LeafRef::read(reader)?,
                 head: match wire_form(effect).1 {
-                    HeadForm::Head => Some(Head::read(reader)?),
+                    HeadForm::Required => Some(Head::read(reader)?),
                     HeadForm::Optional => Codec::read(reader)?,
                     HeadForm::None => None,
                 },
@@ -190,7 +190,7 @@ mod tests {
         let mut outcomes = Vec::new();
         for effect in Effect::ALL {
             let heads = match wire_form(effect).1 {
-                HeadForm::Head => vec![Some(head)],
+                HeadForm::Required => vec![Some(head)],
                 HeadForm::Optional => vec![Some(head), None],
                 HeadForm::None => vec![None],
             };

@@ -23,11 +23,11 @@ pub(crate) fn check_operator<T: Tables>(
     if !RuleLevel::OVERRIDE_LIMITS.applies_with_safeguards(tables)? {
         return Ok(());
     }
-    let is_operator = |signer: &KeyReference| is_same_person(signer, key);
+    let is_this_operator = |signer: &KeyReference| is_same_person(signer, key);
     let (mut entry_count, mut paper_entry) = (0_usize, None);
     for index in rows::unit_trail(tables, unit)? {
         if let Leaf::Attest(entry) = &*rows::parsed_leaf(tables, index)?
-            && signers_of_leaf(tables, index)?.iter().any(is_operator)
+            && signers_of_leaf(tables, index)?.iter().any(is_this_operator)
         {
             entry_count = entry_count.saturating_add(1);
             paper_entry = paper_entry.max((entry.channel == Channel::Paper).then_some(index));

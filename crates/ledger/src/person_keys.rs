@@ -38,13 +38,13 @@ enum NameScheme {
 fn parse_person(name: &KeyName) -> Option<(Person<'_>, NameScheme)> {
     let mut parts = name.as_str().splitn(3, '/');
     let (election, kind, number) = (parts.next()?, parts.next()?, parts.next()?);
-    let naming = match kind {
+    let scheme = match kind {
         "desk" => NameScheme::Desk,
         "person" => NameScheme::Person,
         _ => return None,
     };
     let is_number = !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit());
-    is_number.then_some((Person { election, number }, naming))
+    is_number.then_some((Person { election, number }, scheme))
 }
 
 /// Whether two keys count as one signer when records of a sheet are compared. This depends on their names alone, not on
@@ -54,8 +54,8 @@ pub(crate) fn is_same_person(one: &KeyReference, other: &KeyReference) -> bool {
         return true;
     }
     match (parse_person(&one.name), parse_person(&other.name)) {
-        (Some((one, naming)), Some((other, other_naming))) => {
-            one == other && (naming, other_naming) != (NameScheme::Desk, NameScheme::Desk)
+        (Some((one, scheme)), Some((other, other_scheme))) => {
+            one == other && (scheme, other_scheme) != (NameScheme::Desk, NameScheme::Desk)
         }
         (None, _) | (_, None) => false,
     }

@@ -61,7 +61,7 @@ pub(crate) fn record<T: Tables>(
             old_status,
             head: Some(HeadRow {
                 head: leaf.to_head(old_seq.saturating_add(1)),
-                figures: leaf.index,
+                figures_leaf: leaf.index,
                 origin: HeadOrigin::Adopted,
                 signers: act.signers.clone(),
             }),

@@ -106,7 +106,7 @@ fn take_record<T: Tables>(
         old_status,
         head: Some(HeadRow {
             head: leaf.to_head(head.head.seq.saturating_add(1)),
-            figures: taken.index,
+            figures_leaf: taken.index,
             origin: HeadOrigin::Taken,
             signers,
         }),
@@ -223,7 +223,7 @@ fn promote<T: Tables>(
     }
     Ok(HeadRow {
         head: LeafRef::new(index, rival.hash).to_head(submission.seq),
-        figures: index,
+        figures_leaf: index,
         origin: HeadOrigin::Submitted,
         signers: rival.signers,
     })

@@ -229,7 +229,7 @@ impl Report<'_> {
             old_status,
             head: Some(HeadRow {
                 head,
-                figures: leaf.index,
+                figures_leaf: leaf.index,
                 origin: HeadOrigin::Submitted,
                 signers: self.act.signers.clone(),
             }),

@@ -192,7 +192,7 @@ impl VerifierKey {
 /// `<name>+<key id>+<base64 of type and key>`, which parses back.
 impl fmt::Display for VerifierKey {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let bytes = key_text(self.algorithm, self.key.as_bytes());
+        let bytes = encode_key_bytes(self.algorithm, self.key.as_bytes());
         write!(formatter, "{}+{}+{bytes}", self.name, self.id)
     }
 }
@@ -253,7 +253,7 @@ pub enum KeyError {
 }
 
 /// The base64 part of a key: type byte, then 32 bytes.
-pub(crate) fn key_text(algorithm: Algorithm, bytes: &[u8; 32]) -> String {
+pub(crate) fn encode_key_bytes(algorithm: Algorithm, bytes: &[u8; 32]) -> String {
     let mut tagged = Vec::from([algorithm.byte()]);
     tagged.extend_from_slice(bytes);
     b64::encode(tagged)
@@ -268,7 +268,7 @@ pub(crate) fn split_key_text(text: &str) -> Option<(KeyName, KeyId, Vec<u8>)> {
     Some((name, id, b64::decode(parts.next()?)?))
 }
 
-/// The reverse of [`key_text`], after decoding base64.
+/// The reverse of [`encode_key_bytes`], after decoding base64.
 pub(crate) fn split_key_bytes(bytes: &[u8]) -> Result<(Algorithm, &[u8; 32]), KeyError> {
     let (byte, key) = bytes.split_first().ok_or(KeyError::Malformed)?;
     let algorithm = Algorithm::from_byte(*byte).ok_or(KeyError::UnknownType { byte: *byte })?;

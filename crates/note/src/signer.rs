@@ -13,7 +13,7 @@ use core::fmt;
 
 use ed25519_dalek::{Signer as _, SigningKey};
 
-use crate::key::{key_text, split_key_bytes, split_key_text};
+use crate::key::{encode_key_bytes, split_key_bytes, split_key_text};
 use crate::{Algorithm, Checkpoint, KeyId, KeyName, SignatureLine, UnixSeconds, VerifierKey};
 
 /// A secret key that signs texts (type `0x01`): a chair's, an official's, a node's for the log.
@@ -158,7 +158,7 @@ impl SecretKey {
     }
 
     fn to_text(&self) -> String {
-        let bytes = key_text(self.verifier.algorithm(), self.key.as_bytes());
+        let bytes = encode_key_bytes(self.verifier.algorithm(), self.key.as_bytes());
         let (name, id) = (self.verifier.name(), self.verifier.id());
         format!("{PREFIX}{name}+{id}+{bytes}")
     }

@@ -30,9 +30,10 @@ pub(super) fn count_findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) 
         };
         findings.push(Finding::new(FindingCode::AboveRoster, cells(), figures));
     }
+    let precinct_columns = rules.form().room();
     // A sheet without numbers of the room cannot show that nobody came.
-    if votes == 0 && (rules.form().room().is_empty() || !worksheet.is_zero()) {
-        let people = rules.form().room().iter().map(|column| {
+    if votes == 0 && (precinct_columns.is_empty() || !worksheet.is_zero()) {
+        let people = precinct_columns.iter().map(|column| {
             let number = worksheet.number(column.id, None);
             alloc::format!("{} {number}", column.name)
         });

@@ -31,10 +31,10 @@ impl SheetFacts<'_> {
         let viable = self.count_viable(needed, |row| row.last);
         for row in &self.rows {
             let mut report = |code| {
-                let marked = award_cells(row.group);
+                let cells = award_cells(row.group);
                 let Row { last, awarded, .. } = row;
                 let figures = alloc::format!("final {last}, needed {needed}, {awarded} delegates");
-                findings.push(Finding::new(code, marked, figures));
+                findings.push(Finding::new(code, cells, figures));
             };
             let has_delegate = row.awarded > Delegates::ZERO;
             if has_delegate && row.last < needed {
@@ -86,8 +86,8 @@ impl SheetFacts<'_> {
             let Some(smaller) = viable().find(favoured) else {
                 continue;
             };
-            let mut marked = award_cells(larger.group);
-            marked.extend(award_cells(smaller.group));
+            let mut cells = award_cells(larger.group);
+            cells.extend(award_cells(smaller.group));
             let figures = alloc::format!(
                 "{} of {} people has {}, {} of {} people has {}",
                 larger.group,
@@ -97,7 +97,7 @@ impl SheetFacts<'_> {
                 smaller.last,
                 smaller.awarded
             );
-            findings.push(Finding::new(FindingCode::OrderInversion, marked, figures));
+            findings.push(Finding::new(FindingCode::OrderInversion, cells, figures));
         }
     }
 
@@ -131,9 +131,9 @@ impl SheetFacts<'_> {
         let max = max.unwrap_or_default();
         for row in self.rows.iter().filter(|row| row.awarded > Delegates::ZERO) {
             let mut report = |code| {
-                let marked = award_cells(row.group);
+                let cells = award_cells(row.group);
                 let figures = alloc::format!("final {}, the largest has {max}", row.last);
-                findings.push(Finding::new(code, marked, figures));
+                findings.push(Finding::new(code, cells, figures));
             };
             if row.last == People::ZERO {
                 report(FindingCode::AwardWithoutVotes);
@@ -168,10 +168,10 @@ impl SheetFacts<'_> {
         } else {
             String::from(NOT_RECORDED)
         };
-        let marked = groups.iter().flat_map(award_cells);
+        let cells = groups.iter().flat_map(award_cells);
         let figures = alloc::format!("{} groups tied for {prize}: {recorded}", groups.len());
         let code = FindingCode::GameOfChance;
-        findings.push(Finding::new(code, marked.collect(), figures));
+        findings.push(Finding::new(code, cells.collect(), figures));
     }
 
     fn ties_text(&self) -> String {

@@ -17,11 +17,15 @@ use crate::worksheet::Worksheet;
 pub(super) fn split_findings(unit: &Unit, rules: &Rules, sheet: &Worksheet) -> Vec<Finding> {
     let checks = rules.form().checks().iter();
     let checks = checks.filter(|it| it.weight == Weight::Must);
-    let is_of_room = |id| rules.form().room().iter().any(|it| it.id == id);
-    let checks = checks
-        .filter(|it| it.right.columns().all(is_of_room) && !it.left.columns().any(is_of_room));
-    let brackets = rules.brackets().into_iter().filter(|parts| parts.len() > 1);
-    let findings = brackets.flat_map(|parts| {
+    let is_precinct_column = |id| rules.form().room().iter().any(|it| it.id == id);
+    let checks = checks.filter(|it| {
+        it.right.columns().all(is_precinct_column) && !it.left.columns().any(is_precinct_column)
+    });
+    let contest_sets = rules
+        .split_contest_sets()
+        .into_iter()
+        .filter(|parts| parts.len() > 1);
+    let findings = contest_sets.flat_map(|parts| {
         let run = move |check| run_check(unit, rules, &parts, check, sheet);
         checks.clone().filter_map(run)
     });
@@ -40,15 +44,15 @@ fn run_check(
     };
     let minimums: Vec<u64> = parts.iter().filter_map(min).collect();
     let total = minimums.iter().copied().fold(0, u64::saturating_add);
-    let room = sheet.total(&check.right);
+    let ballot_limit = sheet.total(&check.right);
     // A contest that is too large alone has its own finding.
-    if total <= room || minimums.iter().any(|ballots| *ballots > room) {
+    if total <= ballot_limit || minimums.iter().any(|ballots| *ballots > ballot_limit) {
         return None;
     }
     let contests = parts.iter().filter_map(|it| it.contest());
     let names: Vec<String> = contests.map(|it| it.name.clone()).collect();
     let figures = alloc::format!(
-        "{} together: {} need at least {total} ballots, {} {room}: the first must not be larger",
+        "{} together: {} need at least {total} ballots, {} {ballot_limit}: the first must not be larger",
         listed(&names, "and"),
         rules.form().names(&check.left),
         rules.form().names(&check.right)

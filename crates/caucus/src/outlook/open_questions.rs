@@ -23,7 +23,7 @@ pub(super) struct OpenUnit<'a> {
     /// there.
     max: Option<u64>,
     /// The least and the most that each group can have after a game of chance, if only that is open.
-    chance: Option<Vec<(u64, u64)>>,
+    chance_ranges: Option<Vec<(u64, u64)>>,
 }
 
 /// A pool with open questions.
@@ -44,7 +44,7 @@ impl<'a> OpenUnit<'a> {
         let current: Vec<u64> = groups()
             .map(|group| worksheet.map_or(0, |worksheet| worksheet.of_group(result, group)))
             .collect();
-        let (kind, chance) = match (state.standing, worksheet) {
+        let (kind, chance_ranges) = match (state.standing, worksheet) {
             (Standing::Silent, _) | (_, None) => (OpenKind::Silent, None),
             (Standing::Held, Some(_)) => (OpenKind::Held, None),
             (Standing::Received | Standing::Verified, Some(worksheet)) => match state.dispute {
@@ -64,7 +64,7 @@ impl<'a> OpenUnit<'a> {
             kind,
             current,
             max: size.map(|size| size.max(worksheet.map_or(0, ballots))),
-            chance,
+            chance_ranges,
         })
     }
 
@@ -86,13 +86,13 @@ impl<'a> OpenUnit<'a> {
     /// The most that an answer can take from the leader's margin over the rival. 0 if there is no known limit.
     pub(super) fn swing(&self, leader: usize, rival: usize) -> u64 {
         let current = |index| self.current(index);
-        let (min, max) = match &self.chance {
+        let (min, max) = match &self.chance_ranges {
             None => match self.max {
                 Some(max) => (0, max),
                 None => return 0,
             },
-            Some(chance) => {
-                let range = |index: usize| chance.get(index).copied();
+            Some(chance_ranges) => {
+                let range = |index: usize| chance_ranges.get(index).copied();
                 let min = range(leader).map_or_else(|| current(leader), |(min, _)| min);
                 let max = range(rival).map_or_else(|| current(rival), |(_, max)| max);
                 (min, max)

@@ -76,11 +76,11 @@ pub fn delegates_can_change(
 impl OutlookInput<'_> {
     pub(super) fn prospect(&self, mut outlook: Outlook) -> Prospect {
         let area = outlook.contest.clone();
-        let counted = self.results.clone().counted(self.roster);
+        let results = self.results.clone().counted(self.roster);
         let ranking = match &area {
-            OutlookArea::Statewide => Ranking::of(self.rules, &counted.statewide, &[]),
+            OutlookArea::Statewide => Ranking::of(self.rules, &results.statewide, &[]),
             OutlookArea::District(id) => {
-                let rows = counted.districts.get(id).map(Vec::as_slice);
+                let rows = results.districts.get(id).map(Vec::as_slice);
                 Ranking::of_area(self.rules, rows.unwrap_or_default(), &[])
             }
         };
@@ -96,14 +96,15 @@ impl OutlookInput<'_> {
         };
         let open = self.open_precincts(&area);
         let can_change = vote_bounds::can_change(self.rules, &ranking, &open);
-        let is_plain = ranking.method().is_plain();
-        if !is_plain && let Some((ahead, behind)) = self.closest_pair(&ranking) {
+        let is_simple_plurality = ranking.method().is_plain();
+        if !is_simple_plurality && let Some((ahead, behind)) = self.closest_pair(&ranking) {
             outlook.questions = self.questions(&area, ahead.place, behind.place);
         }
         // The questions are sized against one rival. Write-ins and a threshold are none.
-        let has_other_rival = is_plain && can_change && outlook.decision == Decision::Decided;
+        let has_other_rival =
+            is_simple_plurality && can_change && outlook.decision == Decision::Decided;
         let national =
-            crate::national(self.rules, &counted).filter(|_| area == OutlookArea::Statewide);
+            crate::national(self.rules, &results).filter(|_| area == OutlookArea::Statewide);
         if has_other_rival
             || national.is_some()
             || ranking.threshold().is_some()
@@ -117,7 +118,7 @@ impl OutlookInput<'_> {
         let (can_change, is_tied) = match &national {
             Some(it) => (
                 can_change
-                    || delegate_bounds::can_change((self.rules, self.roster), &counted, &open),
+                    || delegate_bounds::can_change((self.rules, self.roster), &results, &open),
                 it.open().get() > 0,
             ),
             None => (can_change, !ranking.winners().tied.is_empty()),
@@ -125,7 +126,7 @@ impl OutlookInput<'_> {
         let outcome = Decision::decided_if(!can_change && !is_tied);
         Prospect {
             outlook,
-            outcome: (!is_plain || national.is_some()).then_some(outcome),
+            outcome: (!is_simple_plurality || national.is_some()).then_some(outcome),
             can_change,
         }
     }

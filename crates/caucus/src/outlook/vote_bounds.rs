@@ -32,12 +32,13 @@ pub(super) fn can_change(rules: &Rules, ranking: &Ranking, open: &[&OpenUnit<'_>
     let base = sheets.fold(ranking.base, |base, it| {
         base.without(rules.base_terms_of(it))
     });
-    let max = base.base().saturating_add(max_votes);
+    let max_base = base.base().saturating_add(max_votes);
+    let threshold = ranking.method().needs();
     let bounds = VoteBounds {
         ranking,
         open,
         max_votes,
-        needed: ranking.method().needs().map_or(1, |it| it.of(max)),
+        needed: threshold.map_or(1, |it| it.of(max_base)),
     };
     !ranking.being_checked().is_empty() || !bounds.is_decided()
 }

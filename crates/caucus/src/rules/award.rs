@@ -16,7 +16,7 @@ use crate::tie::Chance;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AwardRules {
     pub(super) variant: Variant,
-    pub(super) reads: Reads,
+    pub(super) inputs: Reads,
     pub(super) viability: Vec<ViabilityStep>,
     pub(super) rounding: Rounding,
     pub(super) half: Half,
@@ -144,11 +144,11 @@ impl AwardRules {
 
     /// The columns of a sheet that it reads.
     pub const fn reads(&self) -> &Reads {
-        &self.reads
+        &self.inputs
     }
 
     /// Whether each viable group gets a delegate, even if that makes more than planned.
-    pub(crate) fn gives_each_one(&self) -> bool {
+    pub(crate) fn guarantees_one_delegate(&self) -> bool {
         self.variant == Variant::Nevada2020
     }
 

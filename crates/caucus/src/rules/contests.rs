@@ -51,7 +51,7 @@ pub(super) enum ContestScope {
         /// The row of its `each` numbers in reports.
         row: GroupId,
         /// How many of the room's numbers are shared with the other contests. The `each` numbers follow them.
-        shared_room: usize,
+        shared_column_count: usize,
         /// The `each` number that it does not have.
         omitted: Option<ColumnId>,
         /// The sheets on which only some voters have it.
@@ -72,14 +72,14 @@ pub(super) enum ContestScope {
 pub(super) struct ContestOutline {
     pub(super) contests: Vec<(ContestHeading, Vec<Group>)>,
     pub(super) sheets: Vec<(SheetId, Vec<ContestId>)>,
-    pub(super) terms: BTreeMap<ContestId, ContestTerms>,
+    pub(super) settings: BTreeMap<ContestId, ContestSettings>,
     /// The sheets on which a contest is in brackets.
     pub(super) splits: BTreeMap<ContestId, Splits>,
 }
 
 /// The lines between a `contest` line and its groups.
 #[derive(Debug, Default)]
-pub(super) struct ContestTerms {
+pub(super) struct ContestSettings {
     pub(super) omitted: Option<ColumnId>,
     pub(super) method: Method,
     pub(super) delegation: Option<Delegation>,
@@ -88,12 +88,12 @@ pub(super) struct ContestTerms {
 impl Rules {
     /// Whether these are the rules of a whole election with contests, or of one of its sheets.
     pub const fn has_contests(&self) -> bool {
-        matches!(self.extent, ContestScope::Several { .. })
+        matches!(self.scope, ContestScope::Several { .. })
     }
 
     /// The contest, if these rules are a part.
     pub const fn contest(&self) -> Option<&ContestHeading> {
-        match &self.extent {
+        match &self.scope {
             ContestScope::Part { heading, .. } => Some(heading),
             ContestScope::Single | ContestScope::Several { .. } => None,
         }
@@ -101,7 +101,7 @@ impl Rules {
 
     /// The row and the name of the contest, if these rules are a part.
     pub(crate) const fn contest_row(&self) -> Option<(&GroupId, &String)> {
-        match &self.extent {
+        match &self.scope {
             ContestScope::Part { heading, row, .. } => Some((row, &heading.name)),
             ContestScope::Single | ContestScope::Several { .. } => None,
         }
@@ -137,10 +137,15 @@ impl Rules {
 
     /// The `each` numbers that this contest has. Empty unless these rules are a part.
     pub fn each_columns(&self) -> &[Column] {
-        match self.extent {
-            ContestScope::Part { shared_room, .. } => {
-                self.form.room.get(shared_room..).unwrap_or_default()
-            }
+        match self.scope {
+            ContestScope::Part {
+                shared_column_count,
+                ..
+            } => self
+                .form
+                .precinct_columns
+                .get(shared_column_count..)
+                .unwrap_or_default(),
             ContestScope::Single | ContestScope::Several { .. } => &[],
         }
     }
@@ -153,14 +158,14 @@ impl Rules {
 
     /// The `each` number that this contest does not have.
     pub const fn omitted_column(&self) -> Option<ColumnId> {
-        match self.extent {
+        match self.scope {
             ContestScope::Part { omitted, .. } => omitted,
             ContestScope::Single | ContestScope::Several { .. } => None,
         }
     }
 
     fn shared_parts(&self) -> &[Arc<Self>] {
-        match &self.extent {
+        match &self.scope {
             ContestScope::Several { parts, .. } => parts,
             ContestScope::Single | ContestScope::Part { .. } => &[],
         }
@@ -177,7 +182,7 @@ impl Rules {
     }
 
     fn sheets_by_id(&self) -> Option<&BTreeMap<SheetId, Self>> {
-        match &self.extent {
+        match &self.scope {
             ContestScope::Several { sheets, .. } => Some(sheets),
             ContestScope::Single | ContestScope::Part { .. } => None,
         }
@@ -200,7 +205,7 @@ impl Rules {
     }
 
     /// The contests in each pair of brackets of this sheet.
-    pub(crate) fn brackets(&self) -> Vec<Vec<&Self>> {
+    pub(crate) fn split_contest_sets(&self) -> Vec<Vec<&Self>> {
         let parts: Vec<&Self> = self.parts().filter(|part| self.splits(part)).collect();
         let brackets = parts.chunk_by(|one, other| self.bracket_of(one) == self.bracket_of(other));
         brackets.map(<[_]>::to_vec).collect()
@@ -216,14 +221,14 @@ impl Rules {
     }
 
     const fn split_on(&self) -> Option<&Splits> {
-        match &self.extent {
+        match &self.scope {
             ContestScope::Part { split_on, .. } => Some(split_on),
             ContestScope::Single | ContestScope::Several { .. } => None,
         }
     }
 
     const fn sheet_id(&self) -> Option<&SheetId> {
-        match &self.extent {
+        match &self.scope {
             ContestScope::Several { own_id, .. } => own_id.as_ref(),
             ContestScope::Single | ContestScope::Part { .. } => None,
         }
@@ -241,8 +246,8 @@ impl Rules {
     /// The id that one of this part's groups has in reports.
     pub fn whole_group(&self, group: &GroupId) -> GroupId {
         // The parser has checked that the ids of this part's groups fit.
-        let report_id = self.contest().and_then(|contest| contest.id.group(group));
-        report_id.unwrap_or_else(|| group.clone())
+        let qualified_id = self.contest().and_then(|contest| contest.id.group(group));
+        qualified_id.unwrap_or_else(|| group.clone())
     }
 
     /// The id that a group of a report has in this part. `None` if it belongs to another contest.
@@ -276,10 +281,14 @@ impl Rules {
 
     /// Whether a cell of this part is a number of the room that all contests share.
     fn is_shared(&self, cell: &Cell) -> bool {
-        let ContestScope::Part { shared_room, .. } = self.extent else {
+        let ContestScope::Part {
+            shared_column_count,
+            ..
+        } = self.scope
+        else {
             return false;
         };
-        let mut shared = self.form.room.iter().take(shared_room);
+        let mut shared = self.form.precinct_columns.iter().take(shared_column_count);
         shared.any(|column| column.id == cell.column)
     }
 
@@ -321,36 +330,36 @@ impl Rules {
         ContestOutline {
             contests: contests.collect(),
             sheets: sheets.collect(),
-            terms: parts().map(|(id, part)| (id, part.terms())).collect(),
+            settings: parts().map(|(id, part)| (id, part.settings())).collect(),
             splits: splits.collect(),
         }
     }
 
     /// These rules with other contests and sheets, which get their heading and their form.
     pub(super) fn with_outline(self, mut outline: ContestOutline) -> Self {
-        let blank = Self {
+        let template = Self {
             groups: Vec::new(),
-            extent: ContestScope::Single,
+            scope: ContestScope::Single,
             ..self
         };
         let contests = outline.contests.into_iter();
         let parts = contests.map(|(heading, groups)| {
-            let terms = outline.terms.remove(&heading.id).unwrap_or_default();
+            let settings = outline.settings.remove(&heading.id).unwrap_or_default();
             let split_on = outline.splits.remove(&heading.id).unwrap_or_default();
-            Arc::new(blank.new_part(heading, groups, terms, split_on))
+            Arc::new(template.new_part(heading, groups, settings, split_on))
         });
-        let election = blank.join_parts(parts.collect(), BTreeMap::new(), None);
+        let election = template.join_parts(parts.collect(), BTreeMap::new(), None);
         let sheets = outline.sheets.into_iter().map(|(id, contests)| {
             let parts = contests.into_iter().filter_map(|id| election.part(id));
             let sheet =
-                blank.join_parts(parts.cloned().collect(), BTreeMap::new(), Some(id.clone()));
+                template.join_parts(parts.cloned().collect(), BTreeMap::new(), Some(id.clone()));
             (id, sheet)
         });
-        blank.join_parts(election.shared_parts().to_vec(), sheets.collect(), None)
+        template.join_parts(election.shared_parts().to_vec(), sheets.collect(), None)
     }
 
     /// Passes a changed heading on to the parts and sheets.
-    pub(super) fn with_shared_heading(self) -> Self {
+    pub(super) fn with_parts_rebuilt(self) -> Self {
         if self.has_contests() {
             let outline = self.outline();
             self.with_outline(outline)
@@ -363,19 +372,19 @@ impl Rules {
         &self,
         heading: ContestHeading,
         groups: Vec<Group>,
-        terms: ContestTerms,
+        settings: ContestSettings,
         split_on: Splits,
     ) -> Self {
         Self {
-            form: self.form.for_contest(terms.omitted),
-            method: terms.method,
-            delegation: terms.delegation,
+            form: self.form.for_contest(settings.omitted),
+            method: settings.method,
+            delegation: settings.delegation,
             groups,
-            extent: ContestScope::Part {
+            scope: ContestScope::Part {
                 row: heading.id.row(),
                 heading,
-                shared_room: self.form.room.len(),
-                omitted: terms.omitted,
+                shared_column_count: self.form.precinct_columns.len(),
+                omitted: settings.omitted,
                 split_on,
             },
             ..self.clone()
@@ -400,7 +409,7 @@ impl Rules {
         let sheets = Arc::new(sheets);
         Self {
             groups,
-            extent: ContestScope::Several {
+            scope: ContestScope::Several {
                 parts,
                 sheets,
                 own_id,

@@ -13,13 +13,13 @@ use crate::telephone::Telephone;
 impl Rules {
     pub(crate) fn replace_title(&mut self, title: &str) -> String {
         let before = replace(&mut self.title, title.into());
-        *self = self.clone().with_shared_heading();
+        *self = self.clone().with_parts_rebuilt();
         before
     }
 
     pub(crate) fn replace_telephone(&mut self, telephone: Option<Telephone>) -> Option<String> {
         let before = replace(&mut self.telephone, telephone);
-        *self = self.clone().with_shared_heading();
+        *self = self.clone().with_parts_rebuilt();
         before.map(|before| before.to_string())
     }
 

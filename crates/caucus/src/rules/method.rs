@@ -17,7 +17,7 @@ use crate::sde::{Sde, percent, product};
 pub struct Method {
     seats: u8,
     marks: u8,
-    needs: Option<Needs>,
+    threshold: Option<Needs>,
     is_partial: bool,
 }
 
@@ -48,7 +48,7 @@ impl Default for Method {
         Self {
             seats: 1,
             marks: 1,
-            needs: None,
+            threshold: None,
             is_partial: false,
         }
     }
@@ -56,20 +56,20 @@ impl Default for Method {
 
 impl Method {
     /// The error says which limit the numbers break.
-    pub fn new(seats: u8, marks: u8, needs: Option<Needs>) -> Result<Self, &'static str> {
+    pub fn new(seats: u8, marks: u8, threshold: Option<Needs>) -> Result<Self, &'static str> {
         if !(1..=MAX_GROUPS).contains(&usize::from(seats)) {
             return Err("a contest has 1 to 64 seats");
         }
         if !(1..=seats).contains(&marks) {
             return Err("a voter has at least one mark, and no more marks than there are seats");
         }
-        if marks > 1 && needs.is_some_and(|it| it.base == Base::Votes) {
+        if marks > 1 && threshold.is_some_and(|it| it.base == Base::Votes) {
             return Err("with several marks, a threshold is a share of ballots and not of votes");
         }
         Ok(Self {
             seats,
             marks,
-            needs,
+            threshold,
             is_partial: false,
         })
     }
@@ -86,7 +86,7 @@ impl Method {
 
     /// The threshold, if there is one.
     pub const fn needs(self) -> Option<Needs> {
-        self.needs
+        self.threshold
     }
 
     /// Whether other votes decide the contest too, as in one county of a state's race or in an observers' count. Such a
@@ -101,13 +101,13 @@ impl Method {
 
     /// The method that ranks a count. A threshold applies only to all votes, so a partial count has none.
     pub(crate) fn effective(self) -> Self {
-        let needs = self.needs.filter(|_| !self.is_partial);
-        Self { needs, ..self }
+        let threshold = self.threshold.filter(|_| !self.is_partial);
+        Self { threshold, ..self }
     }
 
     /// Whether first place is the whole outcome.
     pub const fn is_plain(self) -> bool {
-        self.seats == 1 && self.needs.is_none()
+        self.seats == 1 && self.threshold.is_none()
     }
 }
 
@@ -120,9 +120,14 @@ impl fmt::Display for Method {
         if self.marks < self.seats {
             writeln!(f, "marks {}", self.marks)?;
         }
-        if let Some(needs) = self.needs {
-            write!(f, "needs {} {} of ", needs.bound_keyword(), needs.share)?;
-            match needs.base {
+        if let Some(threshold) = self.threshold {
+            write!(
+                f,
+                "needs {} {} of ",
+                threshold.bound_keyword(),
+                threshold.share
+            )?;
+            match threshold.base {
                 Base::Votes => writeln!(f, "votes"),
                 Base::Room(column, None) => writeln!(f, "{column}"),
                 Base::Room(column, Some(deducted)) => writeln!(f, "{column} - {deducted}"),
@@ -170,7 +175,7 @@ impl Needs {
 
     /// Votes as a percentage of the base. It has more than one decimal if rounding would carry it across the threshold.
     pub(crate) fn percent(self, votes: u64, base: u64) -> Option<String> {
-        let is_clear = |places: &u8| {
+        let is_unambiguous = |places: &u8| {
             let share = percent(votes, base, *places);
             if votes < self.of(base) {
                 return share != percent(self.share.numerator(), self.share.denominator(), *places);
@@ -179,7 +184,7 @@ impl Needs {
             let digits = share.and_then(|it| it.replace('.', "").parse::<u64>().ok());
             digits.is_some_and(|it| it >= self.of(scale))
         };
-        percent(votes, base, (1..=6).find(is_clear).unwrap_or(1))
+        percent(votes, base, (1..=6).find(is_unambiguous).unwrap_or(1))
     }
 
     /// The word of the rule file.

@@ -64,7 +64,7 @@ impl Rules {
             delegation,
             groups,
             national,
-            extent: ContestScope::Single,
+            scope: ContestScope::Single,
         };
         let rules = match outline {
             Some(outline) => rules.with_outline(outline),
@@ -75,10 +75,10 @@ impl Rules {
             .zip(text.lines())
             .filter(|(_, it)| it.starts_with("delegates at-large "));
         let parts = rules.parts().filter(|it| it.delegation.is_some());
-        let fault = at_large.zip(parts).find_map(|((line, _), part)| {
+        let error = at_large.zip(parts).find_map(|((line, _), part)| {
             Some(LineError::new(line, delegation::why_invalid(part)?))
         });
-        fault.map_or(Ok(rules), Err)
+        error.map_or(Ok(rules), Err)
     }
 }
 
@@ -99,7 +99,7 @@ fn read_form_and_award(
     let first_pool = lines.number();
     let award = AwardRules {
         variant: Variant::Iowa2020,
-        reads: Reads::iowa_2020(),
+        inputs: Reads::iowa_2020(),
         viability,
         rounding,
         half,
@@ -121,7 +121,7 @@ fn read_groups_or_contests(
         }
         return Ok((Vec::new(), Some(contests::read(lines, form)?)));
     }
-    if !form.each.is_empty() {
+    if !form.contest_columns.is_empty() {
         return Err(lines.error("expected `contest …`, because the form has `each` lines"));
     }
     let first_line = lines.number();
@@ -133,9 +133,12 @@ fn read_groups_or_contests(
 }
 
 /// Reads the line `embargo` if it comes next.
-fn read_embargo(lines: &mut Lines<'_>, expected: Option<&LocalTime>) -> Result<bool, LineError> {
+fn read_embargo(
+    lines: &mut Lines<'_>,
+    first_results: Option<&LocalTime>,
+) -> Result<bool, LineError> {
     match lines.peek() {
-        Some("embargo") if expected.is_some() => {
+        Some("embargo") if first_results.is_some() => {
             lines.advance();
             Ok(true)
         }
@@ -225,7 +228,7 @@ fn read_viability(lines: &mut Lines<'_>) -> Result<Vec<ViabilityStep>, LineError
     let first_line = lines.number();
     let parse_step = |rest: &str| {
         let mut words = rest.splitn(2, ' ');
-        let from = parse_elected(words.next())?;
+        let from = parse_delegate_count(words.next())?;
         let rule = field(words.next(), "`whole-room` or a share", |text| match text {
             "whole-room" => Some(ViabilityRule::WholeRoom),
             share => Share::parse(share).map(ViabilityRule::Share),
@@ -260,7 +263,7 @@ fn read_satellites(lines: &mut Lines<'_>) -> Result<Vec<SatelliteStep>, LineErro
     let parse_step = |rest: &str| {
         let mut words = rest.splitn(2, ' ');
         let from = field(words.next(), "a number of attendees", People::parse)?;
-        let delegates = parse_elected(words.next())?;
+        let delegates = parse_delegate_count(words.next())?;
         Ok(SatelliteStep { from, delegates })
     };
     let steps = repeated(lines, "satellite", parse_step, |step| step.from)?;
@@ -362,7 +365,7 @@ fn read_national(lines: &mut Lines<'_>) -> Result<Option<National>, LineError> {
 }
 
 /// The delegates that a unit elects.
-fn parse_elected(text: Option<&str>) -> Result<Delegates, String> {
+fn parse_delegate_count(text: Option<&str>) -> Result<Delegates, String> {
     field(text, "a number of delegates from 1 to 10000", |text| {
         Delegates::parse(text).filter(|count| (1..=MAX_DELEGATES).contains(&count.get()))
     })

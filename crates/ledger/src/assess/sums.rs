@@ -94,9 +94,9 @@ fn replace_in_contest<T: Tables>(
 ) -> Result<(), ApplyError> {
     let contest = rules.contest().map(|contest| contest.id);
     let mut sums = ChangedSums::new(rules);
-    let heads = [before, after].map(|head| head.map(|head| head.contributions(rules)));
+    let contributions = [before, after].map(|head| head.map(|head| head.contributions(rules)));
     for basis in Basis::ALL {
-        let [before, after] = heads.each_ref().map(|head| head.as_ref()?(basis));
+        let [before, after] = contributions.each_ref().map(|head| head.as_ref()?(basis));
         if before == after {
             continue;
         }

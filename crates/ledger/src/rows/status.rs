@@ -19,7 +19,7 @@ use crate::tables::{Fault, Table, Tables, corrupt};
 pub(crate) struct HeadRow {
     pub(crate) head: Head,
     /// The leaf whose figures count. It differs from the head if a review took the figures of another record.
-    pub(crate) figures: LeafIndex,
+    pub(crate) figures_leaf: LeafIndex,
     pub(crate) origin: HeadOrigin,
     /// All signers of the figures, and of the review that took them.
     pub(crate) signers: Vec<Signer>,
@@ -97,7 +97,7 @@ pub(crate) struct AttestRow {
     pub(crate) slot: Option<Slot>,
 }
 
-impl_codec!(struct HeadRow { head, figures, origin, signers });
+impl_codec!(struct HeadRow { head, figures_leaf, origin, signers });
 impl_codec!(enum HeadOrigin { 0 => Submitted, 1 => Taken, 2 => Adopted });
 impl_codec!(enum VoucherRow { 0 => Unused, 1 => Used(leaf) });
 impl_codec!(struct RivalRow { hash, standing, signers });
@@ -253,10 +253,10 @@ pub(crate) fn attests<T: Tables>(
 /// The figures that count for a unit. Every cell has a value.
 pub(crate) fn head_figures<T: Tables>(tables: &T, head: &HeadRow) -> Result<Worksheet, Fault> {
     let Head { index, hash, .. } = head.head;
-    if head.figures == index {
+    if head.figures_leaf == index {
         require_figures(&*parsed_leaf_ref(tables, &LeafRef { index, hash })?)
     } else {
-        leaf_figures(tables, head.figures)
+        leaf_figures(tables, head.figures_leaf)
     }
 }
 

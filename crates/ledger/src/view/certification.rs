@@ -33,18 +33,18 @@ pub struct Certification {
 impl<T: Tables> View<'_, T> {
     /// The latest certification. `None` before two publishers have signed one, and if it [has ended](Self::revoked_certification).
     pub fn certification(&self) -> Result<Option<Certification>, Fault> {
-        let Some((by, signed, totals)) = certification::newest(self.tables)? else {
+        let Some((leaf, signed_at, totals)) = certification::newest(self.tables)? else {
             return Ok(None);
         };
-        if self.theft_revocation(by)?.is_some() {
+        if self.theft_revocation(leaf)?.is_some() {
             return Ok(None);
         }
-        let is_corrected = self.have_names_changed(by)?
-            || self.have_units_changed(totals, by)?
-            || self.has_outcome_changed(totals, by)?;
+        let is_corrected = self.have_names_changed(leaf)?
+            || self.have_units_changed(totals, leaf)?
+            || self.has_outcome_changed(totals, leaf)?;
         Ok(Some(Certification {
-            by,
-            signed,
+            by: leaf,
+            signed: signed_at,
             totals,
             is_corrected,
         }))
@@ -66,18 +66,18 @@ impl<T: Tables> View<'_, T> {
     /// Whether the same figures give another outcome than at the certification `leaf`. That happens if a sheet that
     /// cannot be right was accepted since, or has lost its acceptance.
     fn has_outcome_changed(&self, totals: LeafIndex, leaf: LeafIndex) -> Result<bool, Fault> {
-        let mut old_heads = BTreeMap::new();
+        let mut old_reports = BTreeMap::new();
         for index in (leaf.get()..self.tree_size()?.get()).map(LeafIndex::new) {
             for change in self.unit_changes(index)? {
                 if doubtful_sheets::may_change_doubt(&change) {
-                    old_heads.entry(change.unit).or_insert(change.before.head);
+                    old_reports.entry(change.unit).or_insert(change.before.head);
                 }
             }
         }
         let whole_view = self.of_contest(None);
         let roster = whole_view.shared_roster()?;
         let precincts = roster.iter().flat_map(|roster| {
-            let units = old_heads.iter();
+            let units = old_reports.iter();
             let units = units.filter_map(|(id, head)| Some((roster.unit(id)?, (*head)?)));
             units.filter(|(unit, _)| !roster.is_test_line(unit))
         });
@@ -159,33 +159,32 @@ impl<T: Tables> View<'_, T> {
     /// names and the withdrawals must be unchanged too.
     pub fn are_current(&self, totals: &CertifiedTotals) -> Result<bool, Fault> {
         let end = rows::next_index(self.tables)?;
-        let signed_leaf = if self.has_safeguards()? {
+        let cutoff = if self.has_safeguards()? {
             totals.index
         } else {
             end
         };
         Ok(certification::has_totals(self.tables, totals, end)?
-            && !self.have_names_changed(signed_leaf)?
-            && !self.have_units_changed(totals.index, signed_leaf)?)
+            && !self.have_names_changed(cutoff)?
+            && !self.have_units_changed(totals.index, cutoff)?)
     }
 
-    /// Whether a precinct's figures differ from those at the leaf `totals`, or the roster has changed after `signed_leaf`.
+    /// Whether a precinct's figures differ from those at the leaf `totals`, or the roster has changed after `cutoff`.
     /// It reads one row for each later leaf.
-    fn have_units_changed(&self, totals: LeafIndex, signed_leaf: LeafIndex) -> Result<bool, Fault> {
+    fn have_units_changed(&self, totals: LeafIndex, cutoff: LeafIndex) -> Result<bool, Fault> {
         use UnitEvent::{Added, Closed, Joined, Merged};
         let Some(roster) = self.of_contest(None).shared_roster()? else {
             return Ok(true);
         };
-        let mut old_heads = BTreeMap::new();
+        let mut old_reports = BTreeMap::new();
         for index in (totals.get()..self.tree_size()?.get()).map(LeafIndex::new) {
             for change in self.unit_changes(index)? {
                 let mut events = change.deeds.iter();
-                if index > signed_leaf
-                    && events.any(|it| matches!(it, Added | Closed | Merged | Joined))
+                if index > cutoff && events.any(|it| matches!(it, Added | Closed | Merged | Joined))
                 {
                     return Ok(true);
                 }
-                old_heads.entry(change.unit).or_insert(change.before.head);
+                old_reports.entry(change.unit).or_insert(change.before.head);
             }
         }
         // A first sheet of zeros changes no figure. A canary may send one for any unit that is worth nothing.
@@ -193,26 +192,26 @@ impl<T: Tables> View<'_, T> {
             let sheet = head.map(|it| self.figures_of(&it)).transpose()?;
             Ok(sheet.flatten().filter(|it| !it.is_zero()))
         };
-        for (id, old_head) in old_heads {
-            let new_head = match roster.unit(&id) {
+        for (id, old_report) in old_reports {
+            let current_report = match roster.unit(&id) {
                 Some(unit) if roster.is_test_line(unit) => continue,
                 Some(_) => self.head(&id)?,
                 None => None,
             };
-            if old_head != new_head && figures(old_head)? != figures(new_head)? {
+            if old_report != current_report && figures(old_report)? != figures(current_report)? {
                 return Ok(true);
             }
         }
         Ok(false)
     }
 
-    /// Whether a candidate has withdrawn or was added, or a name or the title has changed, after the leaf `signed_leaf`.
-    fn have_names_changed(&self, signed_leaf: LeafIndex) -> Result<bool, Fault> {
+    /// Whether a candidate has withdrawn or was added, or a name or the title has changed, after the leaf `cutoff`.
+    fn have_names_changed(&self, cutoff: LeafIndex) -> Result<bool, Fault> {
         let withdrawals = self.withdrawals()?;
         let amendments = self.amendments()?;
-        let later_amendments = amendments.iter().filter(|it| it.leaf.index > signed_leaf);
+        let later_amendments = amendments.iter().filter(|it| it.leaf.index > cutoff);
         let mut edits = later_amendments.flat_map(|it| &it.edits);
-        Ok(withdrawals.iter().any(|(_, leaf)| *leaf > signed_leaf)
+        Ok(withdrawals.iter().any(|(_, leaf)| *leaf > cutoff)
             || edits.any(|it| *it.edit.subject() != EditSubject::Telephone))
     }
 }

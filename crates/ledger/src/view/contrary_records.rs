@@ -127,7 +127,7 @@ impl<T: Tables> View<'_, T> {
         let Some(rules) = self.shared_rules()? else {
             return Ok(Vec::new());
         };
-        let mut questioned = Vec::new();
+        let mut unsettled_units = Vec::new();
         for (id, is_disputed) in open_units {
             let Some(mut unit) = rows::known_unit(self.tables, &id)? else {
                 continue;
@@ -148,12 +148,12 @@ impl<T: Tables> View<'_, T> {
                     .max();
             }
             if is_disputed && !removed.contains(&id) {
-                questioned.push((unit, OpenReason::Disputed));
+                unsettled_units.push((unit, OpenReason::Disputed));
             } else if !records.is_empty() {
-                questioned.push((unit, OpenReason::Contradicted));
+                unsettled_units.push((unit, OpenReason::Contradicted));
             }
         }
-        Ok(questioned)
+        Ok(unsettled_units)
     }
 
     /// The contrary records of one precinct that differ in this view's contest, the oldest first.
@@ -162,7 +162,8 @@ impl<T: Tables> View<'_, T> {
         let (Some(rules), true) = (self.shared_rules()?, self.includes_unit(unit)?) else {
             return Ok(Vec::new());
         };
-        let (mut records, counted) = (Vec::new(), self.figures_of_optional(self.head(&unit.id)?)?);
+        let current_report = self.head(&unit.id)?;
+        let (mut records, current_sheet) = (Vec::new(), self.figures_of_optional(current_report)?);
         for leaf in &trail {
             let content = rows::parsed_leaf(self.tables, *leaf)?;
             let Some((kind, mut cells)) =
@@ -171,7 +172,11 @@ impl<T: Tables> View<'_, T> {
                 continue;
             };
             cells.retain(|(cell, number)| {
-                number != counted.as_ref().and_then(|it| it.get(cell)).unwrap_or(&0)
+                number
+                    != current_sheet
+                        .as_ref()
+                        .and_then(|it| it.get(cell))
+                        .unwrap_or(&0)
             });
             if cells.iter().any(|(it, _)| rules.part_cell(it).is_some()) {
                 records.push(ContraryRecord {
@@ -179,7 +184,7 @@ impl<T: Tables> View<'_, T> {
                     leaf: *leaf,
                     kind,
                     cells,
-                    counted: counted.clone(),
+                    counted: current_sheet.clone(),
                     settled_by: None,
                 });
             }

@@ -42,8 +42,8 @@ impl Worth {
         let rules = &self.rules;
         // An award's result is one column: its delegates.
         let result = rules.form().result().columns().next();
-        let delegates = rules.award().and(result);
-        let cells = delegates.into_iter().flat_map(|column| {
+        let delegates_column = rules.award().and(result);
+        let cells = delegates_column.into_iter().flat_map(|column| {
             let groups = rules.groups().iter().map(|group| &group.id);
             groups.map(move |id| (Cell::of(column, id), recomputed.by.get(id).get()))
         });

@@ -21,9 +21,9 @@ impl<T: Tables> View<'_, T> {
         let Some(head) = status.head() else {
             return Ok(false);
         };
-        let is_held = status.open_codes.iter().any(|code| code.is_impossible());
+        let has_impossible_finding = status.open_codes.iter().any(|code| code.is_impossible());
         let end = LeafIndex::new(u64::MAX);
-        Ok(is_held && self.has_open_contradiction(unit)?
+        Ok(has_impossible_finding && self.has_open_contradiction(unit)?
             || self.has_too_many_ballots(unit, &head, end)?)
     }
 

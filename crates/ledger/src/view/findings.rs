@@ -128,8 +128,8 @@ impl<T: Tables> View<'_, T> {
         let (Kind::Precinct { county, .. }, Membership::InForce) = (&unit.kind, membership) else {
             return Ok(Vec::new());
         };
-        let total = ((None, Basis::Reported), county.clone());
-        let total = rows::COUNTY_TOTALS.get(self.tables, &total)?;
+        let key = ((None, Basis::Reported), county.clone());
+        let total = rows::COUNTY_TOTALS.get(self.tables, &key)?;
         let reported = total.map_or(0, |total| total.units);
         let units = rows::AREA_UNITS.get(self.tables, &Area::from_kind(&unit.kind))?;
         let units = units.unwrap_or(0);
@@ -161,7 +161,7 @@ impl<T: Tables> View<'_, T> {
         for group in added_groups::missing_added_groups(self.tables, unit, rules, worksheet)? {
             findings.push(Finding::missing_group(rules, group));
         }
-        let record_findings = self.record_findings(unit, rules, (head.figures, worksheet))?;
+        let record_findings = self.record_findings(unit, rules, (head.figures_leaf, worksheet))?;
         findings.extend(record_findings.into_iter().map(|it| it.finding));
         for key in self.stolen_keys(unit, status, head)? {
             findings.push(Finding::key_doubted(key.name.as_str()));
@@ -173,7 +173,7 @@ impl<T: Tables> View<'_, T> {
             findings.push(Finding::held_by_review(&self.review_reason(review)?));
         }
         if let Some(close) = self.close_if_late(status)? {
-            findings.push(Finding::late_report(head.figures.get(), close.get()));
+            findings.push(Finding::late_report(head.figures_leaf.get(), close.get()));
         }
         Ok(findings)
     }
@@ -192,18 +192,18 @@ impl<T: Tables> View<'_, T> {
             Ok(duplicates.into_iter().map(|(unit, _)| unit).collect())
         };
         let hashes = CountHashes::new(rules, worksheet);
-        let row_duplicates = duplicates(hashes.all)?;
+        let sheet_duplicates = duplicates(hashes.all)?;
         for (column, hash) in hashes.columns {
-            let mut half_duplicates = duplicates(Some(hash))?;
-            half_duplicates.retain(|other| !row_duplicates.contains(other));
-            if !half_duplicates.is_empty() {
-                let finding = Finding::duplicate_half(rules, column, &half_duplicates);
-                findings.push(ComparedFinding::with_units(finding, half_duplicates));
+            let mut column_duplicates = duplicates(Some(hash))?;
+            column_duplicates.retain(|other| !sheet_duplicates.contains(other));
+            if !column_duplicates.is_empty() {
+                let finding = Finding::duplicate_half(rules, column, &column_duplicates);
+                findings.push(ComparedFinding::with_units(finding, column_duplicates));
             }
         }
-        if !row_duplicates.is_empty() {
-            let finding = Finding::duplicate_row(rules, &row_duplicates);
-            findings.push(ComparedFinding::with_units(finding, row_duplicates));
+        if !sheet_duplicates.is_empty() {
+            let finding = Finding::duplicate_row(rules, &sheet_duplicates);
+            findings.push(ComparedFinding::with_units(finding, sheet_duplicates));
         }
         Ok(findings)
     }
@@ -213,20 +213,20 @@ impl<T: Tables> View<'_, T> {
         &self,
         unit: &Unit,
         rules: &Rules,
-        (source, head): (LeafIndex, &Worksheet),
+        (figures_leaf, current_sheet): (LeafIndex, &Worksheet),
     ) -> Result<Vec<ComparedFinding>, Fault> {
         let mut findings = Vec::new();
         for (index, rival) in rows::rivals(self.tables, &unit.id)? {
             match rival.standing {
                 // A rival that reviewers have taken is the source of the figures, and no repetition.
-                RivalStanding::Agrees if index == source => {}
+                RivalStanding::Agrees if index == figures_leaf => {}
                 RivalStanding::Agrees => {
                     let finding = Finding::reported_twice(index.get());
                     findings.push(ComparedFinding::with_units(finding, Vec::new()));
                 }
                 RivalStanding::Differs => {
                     let figures = rows::leaf_figures(self.tables, index)?.completed(rules);
-                    let differences = caucus::differences(rules, head, &figures);
+                    let differences = caucus::differences(rules, current_sheet, &figures);
                     let finding = Finding::rival_differs(differences.clone());
                     findings.push(ComparedFinding::with_differences(finding, differences));
                 }
@@ -237,8 +237,10 @@ impl<T: Tables> View<'_, T> {
             let entries =
                 second_entry::compared_entries(self.tables, rules, &unit.id, (&signer, index))?;
             let mut newest_first = entries.iter().rev().map(|(_, entry)| entry);
-            if let Some(entry) = newest_first.find(|it| second_entry::differs_from(it, head)) {
-                let differences = caucus::differences(rules, head, &entry.worksheet);
+            if let Some(entry) =
+                newest_first.find(|it| second_entry::differs_from(it, current_sheet))
+            {
+                let differences = caucus::differences(rules, current_sheet, &entry.worksheet);
                 let finding = Finding::attest_differs(differences.clone());
                 findings.push(ComparedFinding::with_differences(finding, differences));
             }
@@ -265,13 +267,13 @@ impl<T: Tables> View<'_, T> {
         for (_, review) in &status.settlements {
             keys.extend(second_entry::signers_of_leaf(self.tables, *review)?);
         }
-        let mut doubted = BTreeSet::new();
+        let mut stolen = BTreeSet::new();
         for key in keys {
             if second_entry::last_theft_revocation(self.tables, [&key])?.is_some() {
-                doubted.insert(key);
+                stolen.insert(key);
             }
         }
-        Ok(doubted)
+        Ok(stolen)
     }
 
     /// The close, if the head's figures came after it. An adopted recanvass or recount is not a report, and never late.
@@ -283,7 +285,7 @@ impl<T: Tables> View<'_, T> {
             HeadOrigin::Adopted => None,
             HeadOrigin::Submitted | HeadOrigin::Taken => rows::FIRST_CLOSE
                 .get(self.tables)?
-                .filter(|close| row.figures > *close),
+                .filter(|close| row.figures_leaf > *close),
         })
     }
 

@@ -101,14 +101,14 @@ impl<T: Tables> View<'_, T> {
 
     /// The trail without the leaves of other units. The trail has those if two units have reported the same counts.
     pub fn own_trail(&self, id: &UnitId) -> Result<Vec<LeafChange>, Fault> {
-        let mut unit_changes = Vec::new();
+        let mut own_changes = Vec::new();
         for change in self.trail(id)? {
             let leaf = rows::parsed_leaf_ref(self.tables, &change.leaf)?;
             if leaf.unit().is_none_or(|unit| unit == id) {
-                unit_changes.push(change);
+                own_changes.push(change);
             }
         }
-        Ok(unit_changes)
+        Ok(own_changes)
     }
 
     /// A unit's newest report if operators have entered it, and whether its figures are those that count.
@@ -119,7 +119,7 @@ impl<T: Tables> View<'_, T> {
                 && report.unit == *id
             {
                 let head = rows::status(self.tables, id)?.head;
-                let is_current = head.is_some_and(|head| head.figures == index);
+                let is_current = head.is_some_and(|head| head.figures_leaf == index);
                 return Ok(report.channel.map(|_| (leaf, is_current)));
             }
         }

@@ -122,7 +122,7 @@ impl<T: Tables> View<'_, T> {
         let mut signers = self.newest_sheet_entries(&unit.id)?;
         if let Some(head) = &status.head {
             signers
-                .entry(head.figures)
+                .entry(head.figures_leaf)
                 .or_insert_with(|| keys(&head.signers));
         }
         for (index, rival) in rows::rivals(self.tables, &unit.id)? {

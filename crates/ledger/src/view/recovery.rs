@@ -20,9 +20,9 @@ pub struct Recovery {
 impl<T: Tables> View<'_, T> {
     /// The newest recovery, if there was one.
     pub fn recovery(&self) -> Result<Option<Recovery>, Fault> {
-        let Some(by) = staleness::newest_recovery(self.tables)? else {
+        let Some(leaf) = staleness::newest_recovery(self.tables)? else {
             return Ok(None);
         };
-        Ok(staleness::signed_at(self.tables, by)?.map(|signed| Recovery { by, signed }))
+        Ok(staleness::signed_at(self.tables, leaf)?.map(|signed| Recovery { by: leaf, signed }))
     }
 }

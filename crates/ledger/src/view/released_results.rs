@@ -228,12 +228,12 @@ impl<T: Tables> View<'_, T> {
         };
         let worksheet = rows::head_figures(self.tables, head)?;
         let head = CountedHead::new(unit, &worksheet, status.standing());
-        let Some((_, counts)) = head.contribution(basis, rules) else {
+        let Some((_, sheet)) = head.contribution(basis, rules) else {
             return Ok(());
         };
         match release {
-            Release::Released => sums.add(unit, &counts, rules, roster, scale),
-            Release::Withheld => sums.remove(unit, &counts, rules, roster, scale),
+            Release::Released => sums.add(unit, &sheet, rules, roster, scale),
+            Release::Withheld => sums.remove(unit, &sheet, rules, roster, scale),
         }
         .map_err(|_| TOO_LARGE)
     }

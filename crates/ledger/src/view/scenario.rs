@@ -109,7 +109,8 @@ impl<T: Tables> View<'_, T> {
         };
         for unit in roster.precincts() {
             if self.includes_unit(unit)? && self.is_in_doubt(unit)? {
-                scenario.set_doubt(unit, self.figures_of_optional(self.head(&unit.id)?)?);
+                let current_report = self.head(&unit.id)?;
+                scenario.set_doubt(unit, self.figures_of_optional(current_report)?);
             }
         }
         Ok(Some(scenario))

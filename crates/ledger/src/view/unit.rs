@@ -227,19 +227,20 @@ impl<T: Tables> View<'_, T> {
         };
         let rules = self.shared_rules()?;
         let rules = rules.as_deref().map(|rules| rules.of_unit(&unit));
-        let recomputed = rules.zip(worksheet.as_ref());
+        let rules_and_sheet = rules.zip(worksheet.as_ref());
         let disputes = self.disputes(&unit.id)?;
-        let counts_again = self.counts_again(&unit.id)?;
+        let recounts = self.recounts(&unit.id)?;
         Ok(UnitView {
             standing: status.standing(),
-            marks: self.marks(&status, &disputes, &counts_again)?,
+            marks: self.marks(&status, &disputes, &recounts)?,
             head: status.head(),
             source: status.head.as_ref().map(|row| HeadSource {
                 origin: row.origin,
-                figures: row.figures,
+                figures: row.figures_leaf,
                 signers: row.signers.clone(),
             }),
-            recomputed: recomputed.map(|(rules, sheet)| caucus::recomputed(rules, &unit, sheet)),
+            recomputed: rules_and_sheet
+                .map(|(rules, sheet)| caucus::recomputed(rules, &unit, sheet)),
             findings: self.findings_of(&unit, &membership, &status, worksheet.as_ref())?,
             rivals: self.rivals(&unit.id)?,
             attests: self.attests(&unit, worksheet.as_ref())?,
@@ -249,7 +250,7 @@ impl<T: Tables> View<'_, T> {
             witnesses: status.confirmations,
             accepted: status.accepted_by,
             disputes,
-            counts_again,
+            counts_again: recounts,
             membership,
             unit,
         })
@@ -259,9 +260,9 @@ impl<T: Tables> View<'_, T> {
         &self,
         status: &StatusRow,
         disputes: &[DisputeView],
-        counts_again: &[CountAgainView],
+        recounts: &[CountAgainView],
     ) -> Result<Marks, Fault> {
-        let has_kind = |kind| Mark::from_bool(counts_again.iter().any(|count| count.kind == kind));
+        let has_kind = |kind| Mark::from_bool(recounts.iter().any(|count| count.kind == kind));
         Ok(Marks {
             corrected: Mark::from_bool(status.head().is_some_and(|head| head.seq > 1)),
             disputed: Mark::from_bool(disputes.iter().any(|dispute| dispute.answer.is_none())),
@@ -273,12 +274,12 @@ impl<T: Tables> View<'_, T> {
 
     fn rivals(&self, unit: &UnitId) -> Result<Vec<RivalView>, Fault> {
         let mut rows = Vec::new();
-        for record_group in [
+        for record_set in [
             RecordSet::Rivals,
             RecordSet::Superseded,
             RecordSet::VoidedOrStray,
         ] {
-            rows.extend(rows::RIVALS.with_prefix(self.tables, &record_group(unit.clone()))?);
+            rows.extend(rows::RIVALS.with_prefix(self.tables, &record_set(unit.clone()))?);
         }
         rows.sort_unstable_by_key(|(index, _)| *index);
         let view = |(index, row): (LeafIndex, RivalRow)| RivalView {
@@ -329,7 +330,7 @@ impl<T: Tables> View<'_, T> {
         Ok(views.collect())
     }
 
-    fn counts_again(&self, unit: &UnitId) -> Result<Vec<CountAgainView>, Fault> {
+    fn recounts(&self, unit: &UnitId) -> Result<Vec<CountAgainView>, Fault> {
         let mut views = Vec::new();
         for (index, row) in rows::RECOUNTS.with_prefix(self.tables, unit)? {
             views.push(CountAgainView {

@@ -11,7 +11,7 @@ use crate::id::{ContestId, SheetId, TOKEN_MAX};
 use crate::line_reader::{LineError, Lines, field, parse_name};
 use crate::rules::Base;
 use crate::rules::contests::{
-    ContestHeading, ContestOutline, ContestTerms, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS,
+    ContestHeading, ContestOutline, ContestSettings, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS,
 };
 
 /// Reads all `contest` lines with their groups, and the `sheet` lines.
@@ -26,12 +26,12 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<ContestOutline,
         lines.advance();
         let omitted = read_omitted(lines, form)?;
         let method = method::read(lines, &form.for_contest(omitted))?;
-        let terms = ContestTerms {
+        let settings = ContestSettings {
             omitted,
             method,
             delegation: delegation::read(lines)?,
         };
-        outline.terms.insert(heading.id, terms);
+        outline.settings.insert(heading.id, settings);
         let groups = read_groups(lines, form, heading.id, &outline)?;
         outline.contests.push((heading, groups));
     }
@@ -64,7 +64,11 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<ContestOutline,
 fn read_omitted(lines: &mut Lines<'_>, form: &Form) -> Result<Option<ColumnId>, LineError> {
     let what = "an `each` number that checks only add to their left side";
     optional(lines, "without", what, |text| {
-        let id = form.each.iter().find(|it| it.id.as_str() == text)?.id;
+        let id = form
+            .contest_columns
+            .iter()
+            .find(|it| it.id.as_str() == text)?
+            .id;
         let mut checks = form.checks.iter();
         checks
             .all(|it| it.left.0 != [id] && !it.right.0.contains(&id))
@@ -145,7 +149,10 @@ fn parse_sheet(
         })?;
         let contest = entry.0.id;
         if let Some(opener) = bracket.or_else(|| after_open.map(|_| contest)) {
-            let threshold = outline.terms.get(&contest).and_then(|it| it.method.needs());
+            let threshold = outline
+                .settings
+                .get(&contest)
+                .and_then(|it| it.method.needs());
             if threshold.is_some_and(|it| it.base != Base::Votes) {
                 return Err(format!(
                     "only some voters have `{word}`, so its threshold must be a share of votes"
@@ -169,11 +176,11 @@ fn parse_sheet(
 
 /// Checks that a sheet whose contests have so many groups has at most [`MAX_CELLS`] cells.
 fn check_size(form: &Form, groups: impl Iterator<Item = usize>) -> Result<(), String> {
-    let cells = groups.fold(form.room.len(), |cells, groups| {
+    let cells = groups.fold(form.precinct_columns.len(), |cells, groups| {
         let group_cells = groups.saturating_mul(form.columns.len());
         cells
             .saturating_add(group_cells)
-            .saturating_add(form.each.len())
+            .saturating_add(form.contest_columns.len())
     });
     if cells > MAX_CELLS {
         return Err(format!(

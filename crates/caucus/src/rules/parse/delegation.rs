@@ -1,6 +1,6 @@
 //! Reading the lines that say how a count divides national delegates.
 
-use super::{method, optional, parse_elected, read_districts, required};
+use super::{method, optional, parse_delegate_count, read_districts, required};
 use crate::count::{Delegates, MAX_DELEGATES};
 use crate::line_reader::{LineError, Lines};
 use crate::rules::{Base, DelegateRounding, Delegation, Method, Rules};
@@ -13,7 +13,7 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<Delegation>, LineErro
     }
     let count = "a number of delegates";
     let share = "`more-than` or `at-least`, and a share";
-    let parse_leaders = |text: &str| parse_elected(Some(text)).ok();
+    let parse_leaders = |text: &str| parse_delegate_count(Some(text)).ok();
     let parse_share = |text: &str| method::parse_threshold(text, Base::Votes);
     let what = "`largest-fraction` or `up-from-top`";
     Ok(Some(Delegation {

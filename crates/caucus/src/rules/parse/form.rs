@@ -49,8 +49,13 @@ pub(super) fn is_next(lines: &Lines<'_>) -> bool {
 
 pub(super) fn read(lines: &mut Lines<'_>) -> Result<Form, LineError> {
     let mut ids = BTreeSet::new();
-    let room = read_columns(lines, "room", MAX_ROOM, &mut ids)?;
-    let each = read_columns(lines, "each", MAX_ROOM.saturating_sub(room.len()), &mut ids)?;
+    let precinct_columns = read_columns(lines, "room", MAX_ROOM, &mut ids)?;
+    let contest_columns = read_columns(
+        lines,
+        "each",
+        MAX_ROOM.saturating_sub(precinct_columns.len()),
+        &mut ids,
+    )?;
     let columns = read_columns(lines, "column", MAX_COLUMNS, &mut ids)?;
     if columns.is_empty() {
         return Err(lines.error("expected `column …`"));
@@ -73,8 +78,8 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Form, LineError> {
         lines.advance();
     }
     Ok(Form {
-        room,
-        each,
+        precinct_columns,
+        contest_columns,
         columns,
         result,
         checks,
@@ -90,19 +95,19 @@ fn read_columns(
 ) -> Result<Vec<Column>, LineError> {
     let mut columns = Vec::new();
     while let Some(rest) = lines.peek_after(word) {
-        let fault = |what: String| lines.error(format!("`{word}`: {what}"));
+        let line_error = |what: String| lines.error(format!("`{word}`: {what}"));
         if columns.len() == limit {
             return Err(lines.error(format!("at most {limit} `{word}` lines")));
         }
         let mut words = rest.splitn(2, ' ');
         let what = "an id of 1 to 16 lower-case letters, digits and `-`";
-        let id = field(words.next(), what, ColumnId::parse).map_err(fault)?;
-        let name = field(words.next(), "a name", parse_name).map_err(fault)?;
+        let id = field(words.next(), what, ColumnId::parse).map_err(line_error)?;
+        let name = field(words.next(), "a name", parse_name).map_err(line_error)?;
         if RESERVED_IDS.contains(&id.as_str()) {
-            return Err(fault(format!("`{id}` is reserved; choose another id")));
+            return Err(line_error(format!("`{id}` is reserved; choose another id")));
         }
         if !ids.insert(id) {
-            return Err(fault(format!("`{id}` is listed twice")));
+            return Err(line_error(format!("`{id}` is listed twice")));
         }
         columns.push(Column { id, name });
         lines.advance();
@@ -151,7 +156,7 @@ pub(super) fn read_award(lines: &mut Lines<'_>, form: &Form) -> Result<AwardRule
     let any_sum = |text: &str| parse_sum(text, |id| form.column(id).is_some());
     let group_sum = |text: &str| parse_sum(text, is_group_column);
     let what = "a sum of the columns above";
-    let reads = Reads {
+    let inputs = Reads {
         attendees: required(lines, "uses attendees", what, any_sum)?,
         first: required(lines, "uses first", "a sum of `column` lines", group_sum)?,
         last: required(lines, "uses final", "a sum of `column` lines", group_sum)?,
@@ -159,7 +164,7 @@ pub(super) fn read_award(lines: &mut Lines<'_>, form: &Form) -> Result<AwardRule
     let (viability, rounding, half) = read_thresholds(lines)?;
     Ok(AwardRules {
         variant,
-        reads,
+        inputs,
         viability,
         rounding,
         half,
@@ -177,7 +182,7 @@ pub(super) fn check_size(form: &Form, first_line: u32, groups: &[Group]) -> Resu
         }
     }
     let cells = groups.len().saturating_mul(form.columns.len());
-    let cells = cells.saturating_add(form.room.len());
+    let cells = cells.saturating_add(form.precinct_columns.len());
     if cells > MAX_CELLS {
         let (groups, columns) = (groups.len(), form.columns.len());
         let what = format!(

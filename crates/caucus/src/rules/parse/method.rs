@@ -35,8 +35,8 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Method, LineErr
         number(text).filter(|marks| *marks < seats)
     })?;
     let what = "`more-than` or `at-least`, a share, `of`, and `votes` or a number of the room";
-    let needs = optional(lines, "needs", what, |text| parse_needs(text, form))?;
-    let method = Method::new(seats, marks.unwrap_or(seats), needs);
+    let threshold = optional(lines, "needs", what, |text| parse_needs(text, form))?;
+    let method = Method::new(seats, marks.unwrap_or(seats), threshold);
     let method = method.map_err(|what| LineError::new(first_line, what))?;
     Ok(method.with_partial(take_partial(lines)))
 }
@@ -52,8 +52,8 @@ fn take_partial(lines: &mut Lines<'_>) -> bool {
 fn parse_needs(text: &str, form: &Form) -> Option<Needs> {
     let (share, base) = text.split_once(" of ")?;
     let column = |text| {
-        let mut room = form.room.iter().chain(&form.each);
-        ColumnId::parse(text).filter(|id| room.any(|it| it.id == *id))
+        let mut columns = form.precinct_columns.iter().chain(&form.contest_columns);
+        ColumnId::parse(text).filter(|id| columns.any(|it| it.id == *id))
     };
     let base = match base.split_once(" - ") {
         None if base == "votes" => Base::Votes,
