@@ -130,8 +130,8 @@ impl<'a> Desk<'a> {
 
     /// The hash and the sequence number of the unit's head.
     pub fn head(&self, unit: &UnitId) -> Result<Option<(LeafHash, u64)>, Error> {
-        let head = self.view().head(unit)?;
-        Ok(head.map(|head| (head.hash, head.seq)))
+        let current_report = self.view().head(unit)?;
+        Ok(current_report.map(|report| (report.hash, report.seq)))
     }
 
     /// The figures that count for a unit now.

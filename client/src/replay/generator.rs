@@ -81,7 +81,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         self.desk.sheet(unit)?.ok_or(Error::TooSmall)
     }
 
-    pub(super) fn head(&self, unit: &UnitId) -> Result<(LeafHash, u64), Error> {
+    pub(super) fn current_report(&self, unit: &UnitId) -> Result<(LeafHash, u64), Error> {
         self.desk.head(unit)?.ok_or(Error::TooSmall)
     }
 
@@ -107,11 +107,11 @@ impl<'d, 'k> Generator<'d, 'k> {
         signers: &[&SignerKey],
         sheet: caucus::Worksheet,
     ) -> Result<(), Error> {
-        let head = self.desk.head(unit)?;
+        let current_report = self.desk.head(unit)?;
         self.desk.record(what, signers, |header| {
             Leaf::from(Submission {
-                seq: head.map_or(1, |(_, seq)| seq.saturating_add(1)),
-                supersedes: head.map(|(hash, _)| hash),
+                seq: current_report.map_or(1, |(_, seq)| seq.saturating_add(1)),
+                supersedes: current_report.map(|(hash, _)| hash),
                 ..first_report(header, unit, sheet)
             })
         })?;
@@ -186,13 +186,13 @@ impl<'d, 'k> Generator<'d, 'k> {
         decision: Decision,
         findings: Vec<FindingName>,
     ) -> Result<(), Error> {
-        let (of, _) = self.head(unit)?;
+        let (report_hash, _) = self.current_report(unit)?;
         let reviewer = self.desk.keys.one(Role::Reviewer)?;
         self.desk.record(what, &[reviewer], |header| {
             Leaf::Review(Review {
                 header,
                 unit: unit.clone(),
-                of,
+                of: report_hash,
                 decision,
                 findings,
                 reason: reason("compared with the photograph of the sheet"),
@@ -202,13 +202,13 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 
     pub(super) fn void(&mut self, what: &'static str, unit: &UnitId) -> Result<(), Error> {
-        let (of, _) = self.head(unit)?;
+        let (report_hash, _) = self.current_report(unit)?;
         let registrars = self.desk.keys.two(Role::Registrar)?;
         self.desk.record(what, &registrars, |header| {
             Leaf::Void(Void {
                 header,
                 unit: unit.clone(),
-                of,
+                of: report_hash,
                 reason: reason("the sheet shows another unit"),
             })
         })?;
@@ -216,14 +216,14 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 
     pub(super) fn dispute(&mut self, what: &'static str, unit: &UnitId) -> Result<LeafHash, Error> {
-        let (of, _) = self.head(unit)?;
+        let (report_hash, _) = self.current_report(unit)?;
         let attendees = self.sheet(unit)?.number(ColumnId::ATTENDEES, None);
         let observer = self.desk.keys.one(Role::Observer)?;
         let outcome = self.desk.record(what, &[observer], |header| {
             Leaf::Dispute(Dispute {
                 header,
                 unit: unit.clone(),
-                of,
+                of: report_hash,
                 cells: vec![ClaimedCell {
                     cell: Cell::total(ColumnId::ATTENDEES),
                     claimed: attendees.saturating_add(1),
@@ -234,12 +234,12 @@ impl<'d, 'k> Generator<'d, 'k> {
         outcome.leaf().map(|leaf| leaf.hash).ok_or(Error::TooSmall)
     }
 
-    pub(super) fn answer(&mut self, to: LeafHash, upheld: Answered) -> Result<(), Error> {
+    pub(super) fn answer(&mut self, dispute: LeafHash, upheld: Answered) -> Result<(), Error> {
         let reviewer = self.desk.keys.one(Role::Reviewer)?;
         self.desk.record("an answer", &[reviewer], |header| {
             Leaf::Answer(receipt::leaf::Answer {
                 header,
-                to,
+                to: dispute,
                 upheld,
                 reason: reason("compared with the sign-in list"),
             })

@@ -88,9 +88,8 @@ fn compare(
             cells.map(count).fold(0, u64::saturating_add)
         };
         let (first, last) = (sum(|cell| cell.first.get()), sum(|cell| cell.last.get()));
-        let columns = rules.award().map(AwardRules::reads);
-        let counts =
-            columns.map(|columns| (row.of(rules, &columns.first), row.of(rules, &columns.last)));
+        let alignments = rules.award().map(AwardRules::reads);
+        let counts = alignments.map(|it| (row.of(rules, &it.first), row.of(rules, &it.last)));
         let (own_first, own_last) = counts.unwrap_or_default();
         let ours = format!("{own_first}/{own_last}");
         check("statewide", group, format!("{first}/{last}"), ours);

@@ -36,7 +36,8 @@ pub fn read_folder(folder: &Path) -> io::Result<Bundle> {
     for entry in std::fs::read_dir(folder)? {
         let entry = entry?;
         if entry.metadata()?.is_file() && entry.metadata()?.len() <= LARGEST_FILE {
-            files.push(as_written(&std::fs::read(entry.path())?).into_owned());
+            let repaired = as_written(&std::fs::read(entry.path())?).into_owned();
+            files.push(repaired);
         }
     }
     Ok(Bundle::from_files(files))
@@ -47,23 +48,23 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
     std::fs::create_dir_all(folder)?;
     let mut names: BTreeMap<Hash, String> = BTreeMap::new();
     let mut versions = BTreeSet::new();
-    for (note, manifest) in manifests(bundle) {
+    for (bundled, manifest) in manifests(bundle) {
         // Successors that are not in force yet, and a version that was lost, can have the number of
         // another version.
         let code_suffix =
-            (!versions.insert(manifest.version)).then(|| ShortCode::of(&note.note.text_hash()));
+            (!versions.insert(manifest.version)).then(|| ShortCode::of(&bundled.note.text_hash()));
         let name = match &code_suffix {
             None => format!("manifest-{}", manifest.version),
             Some(code) => format!("manifest-{}-{code}", manifest.version),
         };
-        replace(&folder.join(format!("{name}.note")), note.note.bytes())?;
-        if let Some(receipt) = &note.receipt {
+        replace(&folder.join(format!("{name}.note")), bundled.note.bytes())?;
+        if let Some(receipt) = &bundled.receipt {
             replace(&folder.join(format!("{name}.receipt")), receipt)?;
         }
-        for (role, hash) in places(&manifest) {
+        for (file_kind, hash) in places(&manifest) {
             names.entry(hash).or_insert_with(|| match &code_suffix {
-                None => file_name(role, manifest.version),
-                Some(code) => format!("{role}-{}-{code}.txt", manifest.version),
+                None => file_name(file_kind, manifest.version),
+                Some(code) => format!("{file_kind}-{}-{code}.txt", manifest.version),
             });
         }
     }
@@ -94,10 +95,10 @@ fn manifests(bundle: &Bundle) -> Vec<(&BundledManifest, Manifest)> {
 }
 
 /// The name for a file that this version is the first to use.
-pub fn file_name(role: &str, version: u64) -> String {
+pub fn file_name(file_kind: &str, version: u64) -> String {
     match version {
-        1 => format!("{role}.txt"),
-        later => format!("{role}-{later}.txt"),
+        1 => format!("{file_kind}.txt"),
+        later => format!("{file_kind}-{later}.txt"),
     }
 }
 
@@ -200,7 +201,10 @@ async fn fetch_matching(
     };
     let fetched = connections.any_that(connection::get_bundle, accept).await;
     match (fetched.or_else(|error| best.ok_or(error)), rejection) {
-        (Ok((bundle, election)), _) => Ok(shown(connections, bundle, election).await),
+        (Ok((bundle, election)), _) => {
+            let with_receipts = shown(connections, bundle, election).await;
+            Ok(with_receipts)
+        }
         (Err(_), Some(rejection)) => Err(rejection),
         (Err(error), None) => Err(error.into()),
     }
@@ -244,10 +248,10 @@ pub async fn shown(
 }
 
 /// The nodes' receipts for a manifest version, found by the hash of its text.
-async fn fetch_receipts(connections: &Connections, text: Hash) -> Vec<(LeafIndex, Vec<u8>)> {
+async fn fetch_receipts(connections: &Connections, text_hash: Hash) -> Vec<(LeafIndex, Vec<u8>)> {
     let request = v1::GetReceiptRequest {
         leaf: Some(v1::get_receipt_request::Leaf::TextHash(
-            text.as_bytes().to_vec().into(),
+            text_hash.as_bytes().to_vec().into(),
         )),
         level: v1::Level::Receipt.into(),
     };

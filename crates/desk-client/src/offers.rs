@@ -8,7 +8,7 @@ use headquarters::Offer;
 /// once, however often it names a key.
 pub fn compare(node_offers: &[Vec<Offer>], majority: usize) -> (Vec<Offer>, Vec<(Offer, usize)>) {
     let mut visited: Vec<&Offer> = Vec::new();
-    let (mut agreed, mut disputed) = (Vec::new(), Vec::new());
+    let (mut agreed, mut minority_offers) = (Vec::new(), Vec::new());
     for offer in node_offers.iter().flatten() {
         if visited.contains(&offer) {
             continue;
@@ -18,10 +18,10 @@ pub fn compare(node_offers: &[Vec<Offer>], majority: usize) -> (Vec<Offer>, Vec<
         if node_count >= majority {
             agreed.push(offer.clone());
         } else {
-            disputed.push((offer.clone(), node_count));
+            minority_offers.push((offer.clone(), node_count));
         }
     }
-    (agreed, disputed)
+    (agreed, minority_offers)
 }
 
 #[cfg(test)]

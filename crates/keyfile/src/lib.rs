@@ -48,7 +48,7 @@ pub enum SecretKey {
 #[debug("KeyFile({verifier})")]
 pub struct KeyFile {
     verifier: VerifierKey,
-    form: Content,
+    content: Content,
     exposed: Option<ExposedSecret>,
 }
 
@@ -131,14 +131,14 @@ impl KeyFile {
             let verifier = key.verifier().clone();
             return Ok(Self {
                 verifier,
-                form: Content::Plain(Box::new(key)),
+                content: Content::Plain(Box::new(key)),
                 exposed: None,
             });
         }
         let (first, rest) = text.split_once('\n').unwrap_or((text, ""));
         Ok(Self {
             verifier: VerifierKey::parse(first.trim_end()).map_err(Error::BadPublicKey)?,
-            form: Content::Sealed(rest.to_owned()),
+            content: Content::Sealed(rest.to_owned()),
             exposed: None,
         })
     }
@@ -156,7 +156,7 @@ impl KeyFile {
 
     /// Whether a passphrase is needed.
     pub fn is_sealed(&self) -> bool {
-        match self.form {
+        match self.content {
             Content::Plain(_) => false,
             Content::Sealed(_) => true,
         }
@@ -164,7 +164,7 @@ impl KeyFile {
 
     /// The secret key. A plain key needs no passphrase and ignores one.
     pub fn open(self, passphrase: Option<&Passphrase>) -> Result<SecretKey, Error> {
-        match (self.form, passphrase) {
+        match (self.content, passphrase) {
             (Content::Plain(key), _) => Ok(*key),
             (Content::Sealed(pem), Some(passphrase)) => {
                 sealed::open(&self.verifier, &pem, passphrase)

@@ -118,8 +118,8 @@ impl Audit {
         let satellites = satellites.filter(|(_, count)| *count > 0);
         let unanswerable = audit.unanswerable.iter();
         let unanswerable = unanswerable.map(|(code, why)| (code.as_str(), *why));
-        let names = |(code, placed): (&FindingCode, &Vec<LocatedFinding>)| {
-            let names = placed.iter().map(|it| it.subject.as_str());
+        let names = |(code, findings): (&FindingCode, &Vec<LocatedFinding>)| {
+            let names = findings.iter().map(|it| it.subject.as_str());
             (code.as_str(), names.collect::<Value>())
         };
         let findings = audit.findings.iter();
@@ -168,7 +168,7 @@ fn totals(rules: &Rules, audit: &AuditResult) -> Value {
         let group = row.group.as_ref();
         group.map(ToString::to_string).unwrap_or_default()
     };
-    let people = |sum: &Sum| {
+    let vote_totals = |sum: &Sum| {
         let count = |row: &ResultRow| row.of(rules, sum);
         let groups = rows.iter().map(|row| (name(row), count(row)));
         let sum = rows.iter().map(count).fold(0, u64::saturating_add);
@@ -182,11 +182,11 @@ fn totals(rules: &Rules, audit: &AuditResult) -> Value {
             .then(|| (groups.collect::<Value>(), format(&sum)))
             .unzip()
     };
-    let Some(columns) = rules.award().map(AwardRules::reads) else {
+    let Some(alignments) = rules.award().map(AwardRules::reads) else {
         return Value::Null;
     };
-    let (first_votes, first_sum) = people(&columns.first);
-    let (final_votes, final_sum) = people(&columns.last);
+    let (first_votes, first_sum) = vote_totals(&alignments.first);
+    let (final_votes, final_sum) = vote_totals(&alignments.last);
     let (sde, sde_sum) = equivalents(|sde| sde.decimal(4));
     let (exact, exact_sum) = equivalents(Sde::exact);
     let sums = json!({
@@ -265,7 +265,7 @@ fn report_text(audit: &AuditResult, rules: &Rules, show_all: bool) -> String {
         totals_table(audit, rules),
         findings_table(audit),
     ];
-    parts.extend(sentences(audit, show_all));
+    parts.extend(details_table(audit, show_all));
     parts.join("\n\n")
 }
 
@@ -307,7 +307,7 @@ fn findings_table(audit: &AuditResult) -> String {
 }
 
 /// Headquarters' sentence for each error; with `show_all` also for warnings and evidence.
-fn sentences(audit: &AuditResult, show_all: bool) -> Option<String> {
+fn details_table(audit: &AuditResult, show_all: bool) -> Option<String> {
     let is_shown = |code: FindingCode| match code.severity() {
         Severity::Error => true,
         Severity::Warning | Severity::Evidence => show_all,
@@ -316,9 +316,9 @@ fn sentences(audit: &AuditResult, show_all: bool) -> Option<String> {
     let findings = codes
         .filter(|(code, _)| is_shown(*code))
         .flat_map(|(_, findings)| findings);
-    let row = |placed: &LocatedFinding| {
-        let subject = placed.subject.as_str().to_owned();
-        [subject, placed.finding.for_headquarters()]
+    let row = |located: &LocatedFinding| {
+        let subject = located.subject.as_str().to_owned();
+        [subject, located.finding.for_headquarters()]
     };
     let rows: Vec<_> = findings.map(row).collect();
     (!rows.is_empty()).then(|| table(["where", "what"], rows))

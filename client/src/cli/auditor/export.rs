@@ -139,8 +139,11 @@ impl ExportResults {
         if let (true, Some(folder)) = (self.all_contests, &self.out) {
             return save_all(output, folder, &downloads);
         }
-        let (head, bytes) = single_file(downloads)?;
-        if let Some(hint) = self.contest.hint(&head.contest, &head.other_contests) {
+        let (metadata, bytes) = single_file(downloads)?;
+        if let Some(hint) = self
+            .contest
+            .hint(&metadata.contest, &metadata.other_contests)
+        {
             output.say(&format!("{hint}\nFor all, add --all-contests --out DIR."));
         }
         let Some(path) = &self.out else {
@@ -150,14 +153,18 @@ impl ExportResults {
             return print_bytes(&bytes);
         };
         files::write_new(path, &bytes)?;
-        output.result("tally.exported/v1", &file_json(path, &head), || {
-            format!("{}\n{}", file_text(path, &head), log_text(&head))
+        output.result("tally.exported/v1", &file_json(path, &metadata), || {
+            format!(
+                "{}\n{}",
+                file_text(path, &metadata),
+                provenance_text(&metadata)
+            )
         })
     }
 
-    fn check(&self, (head, bytes): &ExportFile) -> Outcome<()> {
+    fn check(&self, (metadata, bytes): &ExportFile) -> Outcome<()> {
         let hash = merkle::sha256(bytes);
-        if hash.as_bytes().as_slice() != head.sha256.as_ref() {
+        if hash.as_bytes().as_slice() != metadata.sha256.as_ref() {
             return Err(
                 Failure::invalid("the file does not have the hash that the node sent")
                     .why(format!("its hash is {}", hash.to_hex()))
@@ -178,63 +185,72 @@ impl ExportResults {
 /// Writes the files under the names that the node gave them. It writes none if one of them exists.
 fn save_all(output: Output, folder: &Path, downloads: &[ExportFile]) -> Outcome {
     let mut targets = Vec::new();
-    for (head, bytes) in downloads {
+    for (metadata, bytes) in downloads {
         // A name must not lead out of the folder.
-        let name = Path::new(&head.file_name);
+        let name = Path::new(&metadata.file_name);
         if name.file_name() != Some(name.as_os_str()) {
-            let what = format!("the node sent the file name `{}`", head.file_name);
+            let what = format!("the node sent the file name `{}`", metadata.file_name);
             return Err(Failure::invalid(what).advise("ask another node with --nodes"));
         }
         let path = folder.join(name);
         files::expect_absent(&path, "give another folder with --out")?;
-        targets.push((path, head, bytes));
+        targets.push((path, metadata, bytes));
     }
     files::make_folder(folder)?;
     for (path, _, bytes) in &targets {
         files::write_new(path, bytes)?;
     }
-    let value = targets.iter().map(|(path, head, _)| file_json(path, head));
+    let value = targets
+        .iter()
+        .map(|(path, metadata, _)| file_json(path, metadata));
     let value = json!({ "files": value.collect::<Vec<_>>() });
     output.result("tally.exported-all/v1", &value, || {
-        let lines = targets.iter().map(|(path, head, _)| file_text(path, head));
-        let log = downloads.first().map(|(head, _)| log_text(head));
+        let lines = targets
+            .iter()
+            .map(|(path, metadata, _)| file_text(path, metadata));
+        let log = downloads
+            .first()
+            .map(|(metadata, _)| provenance_text(metadata));
         lines.chain(log).collect::<Vec<_>>().join("\n")
     })
 }
 
-fn file_json(path: &Path, head: &v1::ExportHead) -> Value {
+fn file_json(path: &Path, metadata: &v1::ExportHead) -> Value {
     let mut value = json!({
         "file": path.display().to_string(),
-        "media_type": head.media_type,
-        "bytes": head.bytes,
-        "sha256": hex(&head.sha256),
-        "tree_size": head.tree_size,
-        "root": hex(&head.root),
-        "confirmed_by_majority": head.linearizable,
+        "media_type": metadata.media_type,
+        "bytes": metadata.bytes,
+        "sha256": hex(&metadata.sha256),
+        "tree_size": metadata.tree_size,
+        "root": hex(&metadata.root),
+        "confirmed_by_majority": metadata.linearizable,
     });
-    if let Some(fields) = value.as_object_mut().filter(|_| !head.contest.is_empty()) {
-        fields.insert("contest".to_owned(), json!(head.contest));
-        fields.insert("contest_name".to_owned(), json!(head.contest_name));
+    if let Some(fields) = value
+        .as_object_mut()
+        .filter(|_| !metadata.contest.is_empty())
+    {
+        fields.insert("contest".to_owned(), json!(metadata.contest));
+        fields.insert("contest_name".to_owned(), json!(metadata.contest_name));
     }
     value
 }
 
-fn file_text(path: &Path, head: &v1::ExportHead) -> String {
-    let contest = match head.contest_name.as_str() {
+fn file_text(path: &Path, metadata: &v1::ExportHead) -> String {
+    let contest = match metadata.contest_name.as_str() {
         "" => String::new(),
         name => format!(" ({name})"),
     };
-    let (file, bytes, hash) = (path.display(), head.bytes, hex(&head.sha256));
+    let (file, bytes, hash) = (path.display(), metadata.bytes, hex(&metadata.sha256));
     format!("{file}{contest}: {bytes} bytes, SHA-256 {hash}")
 }
 
-fn log_text(head: &v1::ExportHead) -> String {
-    let confirmation = if head.linearizable {
+fn provenance_text(metadata: &v1::ExportHead) -> String {
+    let confirmation = if metadata.linearizable {
         "confirmed by a majority"
     } else {
         "from one node, not confirmed"
     };
-    format!("results at {} leaves, {confirmation}", head.tree_size)
+    format!("results at {} leaves, {confirmation}", metadata.tree_size)
 }
 
 fn single_file(downloads: Vec<ExportFile>) -> Outcome<ExportFile> {
@@ -262,7 +278,7 @@ pub(in crate::cli) async fn download_all(
         .await
         .map_err(|status| incomplete_file(status.message()))?
     {
-        downloads.extend(chunk.head.map(|head| (head, Vec::new())));
+        downloads.extend(chunk.head.map(|metadata| (metadata, Vec::new())));
         if let Some((_, bytes)) = downloads.last_mut() {
             bytes.extend_from_slice(&chunk.data);
         }

@@ -99,7 +99,7 @@ impl ImportReleases {
             ));
         }
         let (keys, bundle) = self.keys(&places, &rules)?;
-        let time = note_time(&bundle);
+        let time = genesis_time(&bundle);
         let mut replayer = Desk::open(&keys, &bundle, self.seed, time)?;
         let replay_result = self.replay_all(output, &mut replayer, &series, &places, &rules);
         let (releases, report_count, generated) = replay_result?;
@@ -237,7 +237,7 @@ fn plan(places: &Places, rules: &Rules) -> Outcome<Plan> {
 }
 
 /// The time in every note. It is fixed so that a second import signs the same notes.
-fn note_time(bundle: &Bundle) -> UnixSeconds {
+fn genesis_time(bundle: &Bundle) -> UnixSeconds {
     let genesis = bundle.manifests.first();
     genesis
         .and_then(|manifest| Leaf::parse(&manifest.note).ok())

@@ -55,9 +55,9 @@ const READ_ERROR: &str = "cannot read the result from the log";
 
 impl Statement {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let (covered, state) = self.source.read(output, replay).await?;
+        let (log, state) = self.source.read(output, replay).await?;
         let (view, zone) = (View::new(&state), self.zone().await);
-        let document = Document::read(&view, &covered, &zone).or_fail(Exit::Failed, READ_ERROR)?;
+        let document = Document::read(&view, &log, &zone).or_fail(Exit::Failed, READ_ERROR)?;
         let mut document =
             document.ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))?;
         document.lists_precincts = self.precincts;
@@ -69,14 +69,14 @@ impl Statement {
         if let Ok(Some(rules)) = view.shared_rules() {
             names::warn_of_missing_letters(&rules);
         }
-        let official = covered.official;
-        self.write(&pdf, &covered)?;
+        let official = log.official;
+        self.write(&pdf, &log)?;
         let (file, hash) = (self.out.display(), merkle::sha256(&pdf).to_hex());
         let (summary, outlook) = (&document.canvass.summary, &document.canvass.lead.outlook);
         let mut value = json!({
             "file": file.to_string(),
             "sha256": hash,
-            "leaves": covered.size.get(),
+            "leaves": log.size.get(),
             "certified": official != Official::Unofficial,
             "corrected": official == Official::Corrected,
             "official": official.as_str(),
@@ -93,9 +93,9 @@ impl Statement {
             let canvass = summary_text(&document.canvass);
             format!("{status_text}\n{canvass}\nwrote `{file}`, SHA-256 {hash}")
         })?;
-        if let Some(latest) = covered.canvass.as_ref().filter(|latest| {
+        if let Some(latest) = log.canvass.as_ref().filter(|latest| {
             let certified = &document.canvass;
-            covered.has_later_records
+            log.has_later_records
                 || latest.lead != certified.lead
                 || latest.contests != certified.contests
         }) {
@@ -104,7 +104,7 @@ impl Statement {
                 summary_text(latest)
             ));
         }
-        if covered.is_embargoed {
+        if log.is_embargoed {
             warn(
                 "the statement has figures that are under embargo: only you can read the file; keep it off web servers",
             );
@@ -112,12 +112,12 @@ impl Statement {
         Ok(Exit::Failed.unless(official != Official::Corrected))
     }
 
-    fn write(&self, pdf: &[u8], covered: &CoveredLog) -> Outcome<()> {
+    fn write(&self, pdf: &[u8], log: &CoveredLog) -> Outcome<()> {
         let old_pdf = std::fs::read(&self.out).ok();
         if old_pdf.as_deref() == Some(pdf) {
             return Ok(());
         }
-        if old_pdf.is_some() && covered.official == Official::Corrected {
+        if old_pdf.is_some() && log.official == Official::Corrected {
             let what = format!(
                 "Corrected since certification: `{}` is out of date, and was not replaced",
                 self.out.display()
@@ -127,7 +127,7 @@ impl Statement {
         }
         let advice = "it differs from this statement; give --out another name";
         files::expect_absent(&self.out, advice)?;
-        if covered.is_embargoed {
+        if log.is_embargoed {
             files::write_private(&self.out, pdf)
         } else {
             files::write_new(&self.out, pdf)
@@ -166,17 +166,17 @@ fn status_text(official: Official, document: &Document<'_>) -> String {
 fn replay(path: &Path, trust: &Trust) -> Outcome<(CoveredLog, Memory)> {
     let folder = Folder::at(path);
     let (bundle, election) = election_of(&folder, trust)?;
-    let covered = verify_and_read(&folder, &bundle, &election, |_, state| {
+    let log = verify_and_read(&folder, &bundle, &election, |_, state| {
         CoveredLog::read(&View::new(state))
     });
-    let covered = covered
+    let log = log
         .map_err(|error| verify_failure(path, &error))?
         .or_fail(Exit::Failed, READ_ERROR)?;
-    let leaves = (0..covered.size.get()).zip(read_leaves(path)?);
+    let leaves = (0..log.size.get()).zip(read_leaves(path)?);
     let state = ledger::replay(leaves.map(|(_, leaf)| leaf), &bundle.files);
     let state = state.or_fail(Exit::Invalid, READ_ERROR)?;
-    if View::new(&state).root().ok() != covered.root {
+    if View::new(&state).root().ok() != log.root {
         return Err(Failure::invalid("the log changed while it was read"));
     }
-    Ok((covered, state))
+    Ok((log, state))
 }

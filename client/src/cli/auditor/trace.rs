@@ -87,8 +87,8 @@ impl Trace {
         let election = opened.as_ref().map(|opened| opened.election.as_ref());
         let mut wire = self.fetch(&connections, election).await?;
         let lookup = match &wire.head {
-            Some(head) => {
-                let leaf = v1::get_receipt_request::Leaf::LeafIndex(head.leaf_index);
+            Some(current_report) => {
+                let leaf = v1::get_receipt_request::Leaf::LeafIndex(current_report.leaf_index);
                 fetch_receipt(&connections, leaf, v1::Level::Receipt).await?
             }
             None => FoundReceipt::Unknown,
@@ -173,19 +173,21 @@ const MAX_TRACE_BYTES: usize = 16 * 1024 * 1024;
 fn check_receipt(
     lookup: &FoundReceipt,
     election: Option<&Election>,
-    head: Option<&v1::Head>,
+    current_report: Option<&v1::Head>,
 ) -> ReceiptState {
-    let (unverified, head) = match (lookup, head) {
+    let (unverified, current_report) = match (lookup, current_report) {
         (FoundReceipt::Unknown, _) | (_, None) => return ReceiptState::NoCurrentReport,
         (FoundReceipt::Pending(_), Some(_)) => return ReceiptState::Pending,
-        (FoundReceipt::Receipt(receipt), Some(head)) => (receipt, head),
+        (FoundReceipt::Receipt(receipt), Some(current_report)) => (receipt, current_report),
     };
     let Some(election) = election else {
         return ReceiptState::NotVerified;
     };
     let verification = unverified.verify(election);
     match verification.receipt() {
-        Some(receipt) if receipt.leaf_hash().as_bytes().as_slice() == head.leaf_hash.as_ref() => {
+        Some(receipt)
+            if receipt.leaf_hash().as_bytes().as_slice() == current_report.leaf_hash.as_ref() =>
+        {
             let signers = receipt.signers().iter();
             ReceiptState::Verified {
                 code: receipt.code().to_string(),
@@ -209,8 +211,8 @@ fn save(folder: &Path, wire: &v1::UnitTrace, lookup: &FoundReceipt) -> Outcome<(
         let name = format!("{:07}-{}.note", entry.leaf_index, entry.r#type);
         files::write_new(&folder.join(name), &entry.note)?;
     }
-    if let (FoundReceipt::Receipt(receipt), Some(head)) = (lookup, &wire.head) {
-        let name = format!("{:07}.receipt", head.leaf_index);
+    if let (FoundReceipt::Receipt(receipt), Some(current_report)) = (lookup, &wire.head) {
+        let name = format!("{:07}.receipt", current_report.leaf_index);
         files::write_new(&folder.join(name), &receipt.to_bytes())?;
     }
     Ok(())

@@ -44,7 +44,8 @@ async fn is_before_opening(connections: &Connections, opens: UnixSeconds) -> boo
         return false;
     }
     let view = View::of(connections).await;
-    let times = view.seen().filter_map(|node| node.says.time);
-    let (early, timely): (Vec<u64>, Vec<u64>) = times.partition(|time| is_early(*time));
-    early.len() > timely.len()
+    let responding_nodes = view.seen();
+    let node_times = responding_nodes.filter_map(|node| node.says.time);
+    let (early, on_time): (Vec<u64>, Vec<u64>) = node_times.partition(|time| is_early(*time));
+    early.len() > on_time.len()
 }

@@ -275,9 +275,9 @@ impl ReportSession {
             output.say(&describe::summary(rules, &self.unit, worksheet));
         }
         let wording = self.session.wording();
-        let names = std::iter::once("worked out").chain(std::iter::repeat(""));
-        for (name, line) in names.zip(caucus::worked(rules, &self.unit, worksheet)) {
-            output.say(&describe::row(name, wording.with_names(&line)));
+        let labels = std::iter::once("worked out").chain(std::iter::repeat(""));
+        for (label, award_step) in labels.zip(caucus::worked(rules, &self.unit, worksheet)) {
+            output.say(&describe::row(label, wording.with_names(&award_step)));
         }
         for finding in &findings {
             output.say(&format!("  {}", remarks::finding_line(finding)));
@@ -302,14 +302,18 @@ impl ReportSession {
     }
 
     /// Asks whether to send a rival report again as a correction of the current one.
-    pub(crate) fn wants_correction(&self, result: &SendResult, head: Head) -> Outcome<bool> {
+    pub(crate) fn wants_correction(
+        &self,
+        result: &SendResult,
+        current_report: Head,
+    ) -> Outcome<bool> {
         if self.is_settled || !self.session.output.can_ask() {
             return Ok(false);
         }
         self.session.output.say(&result.message);
         self.session.output.ask(&format!(
             "Leaf {} counts for this unit. Send your figures as its correction?",
-            head.index
+            current_report.index
         ))
     }
 

@@ -66,11 +66,13 @@ impl Submit {
         let Some(result) = result else {
             return Ok(Exit::Done);
         };
-        if let Some(head) = result.contradicted_report
-            && reporter.wants_correction(&result, head)?
+        if let Some(current_report) = result.contradicted_report
+            && reporter.wants_correction(&result, current_report)?
         {
-            let seq = head.seq.saturating_add(1);
-            let corrected = reporter.report(seq, Some(head.hash), &worksheet).await?;
+            let seq = current_report.seq.saturating_add(1);
+            let corrected = reporter
+                .report(seq, Some(current_report.hash), &worksheet)
+                .await?;
             return corrected.map_or(Ok(Exit::Done), |result| result.print(output));
         }
         result.print(output)

@@ -45,19 +45,19 @@ impl Admit {
         let desks = self.signers.options.remote.network.desks()?;
         let session = self.signers.open(output).await?;
         let mut enrolments = Vec::new();
-        for offer in fetch_offers(&desks, &session).await? {
-            let Some(person) = enrolment(&session, offer)? else {
+        for offer in fetch_offered_keys(&desks, &session).await? {
+            let Some(enrolment) = enrolment_for(&session, offer)? else {
                 continue;
             };
-            let effect = session.effect_of(&person.leaf).await;
+            let effect = session.effect_of(&enrolment.leaf).await;
             if let Some(refusal) = effect.map(|it| it.refusal).filter(|it| !it.is_empty()) {
-                let label = &person.label;
+                let label = &enrolment.label;
                 warn(&format!("skipped: {label} needs a new card: {refusal}"));
                 continue;
             }
-            session.explain(&person.facts.lines().join("\n"));
-            session.print_leaf(&person.leaf);
-            enrolments.push(person);
+            session.explain(&enrolment.facts.lines().join("\n"));
+            session.print_leaf(&enrolment.leaf);
+            enrolments.push(enrolment);
         }
         if !enrolments.is_empty() {
             session.confirm(&format!("Admit {} keys?", enrolments.len()))?;
@@ -91,24 +91,24 @@ pub(super) async fn send(
     enrolments: Vec<Enrolment>,
 ) -> Outcome<SendOutcome> {
     let (mut people, mut exit) = (Vec::with_capacity(enrolments.len()), Exit::Done);
-    for person in enrolments {
-        match session.sign_and_send(&person.leaf, Vec::new()).await? {
+    for enrolment in enrolments {
+        match session.sign_and_send(&enrolment.leaf, Vec::new()).await? {
             // If the nodes refuse one key, continue with the others.
             Some(result) if result.refusal.is_some() => {
-                warn(&format!("{}: {}", person.label, result.message));
+                warn(&format!("{}: {}", enrolment.label, result.message));
                 exit = result.exit;
             }
             Some(result) if result.exit != Exit::Done => {
                 return Ok(SendOutcome::Stopped(Box::new(result)));
             }
-            Some(_) | None => people.push(person.facts),
+            Some(_) | None => people.push(enrolment.facts),
         }
     }
     Ok(SendOutcome::Finished { people, exit })
 }
 
 /// Makes the leaf that admits an offered key; `None` if the key has another person's name.
-fn enrolment(session: &SigningSession, offer: Offer) -> Outcome<Option<Enrolment>> {
+fn enrolment_for(session: &SigningSession, offer: Offer) -> Outcome<Option<Enrolment>> {
     let key = VerifierKey::parse(&offer.vkey)
         .or_fail(Exit::Refused, "a key that was offered is not valid")?;
     let label = format!("{} {}", offer.number.0, offer.name);
@@ -139,14 +139,14 @@ fn enrolment(session: &SigningSession, offer: Offer) -> Outcome<Option<Enrolment
 }
 
 /// The new keys that a majority of the nodes agrees on. Warns about the others and skips them.
-async fn fetch_offers(desks: &Desks, session: &SigningSession) -> Outcome<Vec<Offer>> {
+async fn fetch_offered_keys(desks: &Desks, session: &SigningSession) -> Outcome<Vec<Offer>> {
     let registrar = session.first_key()?;
     // An empty list changes nothing; its signature proves that a registrar asks.
-    let lists = notes_of(&session.election, &[], registrar)
+    let empty_staff_lists = notes_of(&session.election, &[], registrar)
         .or_fail(Exit::Usage, "this cannot be signed")?;
     let (mut answers, mut refusal) = (Vec::new(), None);
-    for list in &lists {
-        for answer in desks.ask_each(list).await {
+    for request in &empty_staff_lists {
+        for answer in desks.ask_each(request).await {
             match answer {
                 Ok(state) => answers.push(state),
                 Err(error) => refusal = Some(error),
@@ -167,8 +167,8 @@ async fn fetch_offers(desks: &Desks, session: &SigningSession) -> Outcome<Vec<Of
             .advise("give all nodes in --nodes, and start those that are down"));
     }
     let node_offers: Vec<Vec<Offer>> = answers.into_iter().map(|state| state.offered).collect();
-    let (agreed, disputed) = offers::compare(&node_offers, majority);
-    for (offer, node_count) in disputed {
+    let (agreed, minority_offers) = offers::compare(&node_offers, majority);
+    for (offer, node_count) in minority_offers {
         warn(&format!(
             "skipped: {} {}, because only {node_count} of {nodes} nodes list this key",
             offer.number.0, offer.name

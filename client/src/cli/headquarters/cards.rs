@@ -101,12 +101,12 @@ impl StaffCards {
             self.confirm_roles(output, &assignees)?;
             let cards = self.write_cards(&election, &assignees)?;
             let time = time_for_proofs(&desks).await;
-            let lists = match time {
+            let staff_lists = match time {
                 Some(time) => notes_with_keys(&election, &cards, time, registrar),
                 None => notes_of(&election, &cards, registrar),
             };
-            let lists = lists.or_fail(Exit::Usage, "the list cannot be signed")?;
-            for list in &lists {
+            let staff_lists = staff_lists.or_fail(Exit::Usage, "the list cannot be signed")?;
+            for list in &staff_lists {
                 let answer = desks.ask(None, list).await;
                 answer.map_err(|error| {
                     desk_failure("the cards do not work yet", &error).advise(format!(
@@ -115,7 +115,7 @@ impl StaffCards {
                     ))
                 })?;
             }
-            restore::save_lists(&lists, &self.lists_file())?;
+            restore::save_lists(&staff_lists, &self.lists_file())?;
             let signing = if time.is_some() && registrars.len() > 1 {
                 self.admit_keys(output, &cards, registrars).await?
             } else {
@@ -273,11 +273,11 @@ async fn card_holders(
     election: &Election,
     registrar: &SignerKey,
 ) -> Outcome<CardHolders> {
-    let requests =
+    let empty_staff_lists =
         notes_of(election, &[], registrar).or_fail(Exit::Usage, "the list cannot be signed")?;
     let mut holders = None;
-    for list in &requests {
-        let desk = desks.ask(None, list).await;
+    for request in &empty_staff_lists {
+        let desk = desks.ask(None, request).await;
         holders = desk
             .map_err(|error| desk_failure("no card was made", &error))?
             .cards;
@@ -306,11 +306,11 @@ const UNPROVEN_WARNING: &str = "these cards are unproven: a single node could ac
 /// The nodes' time, if they check the proofs of card holders. One node that reports it is enough. If it is wrong, the
 /// others refuse the list, so a single node cannot cause weaker cards.
 pub(crate) async fn time_for_proofs(desks: &Desks) -> Option<u64> {
-    let states = desks.each().await;
-    if !states.iter().any(|state| state.proofs) {
+    let desk_states = desks.each().await;
+    if !desk_states.iter().any(|state| state.proofs) {
         return None;
     }
-    let mut times: Vec<u64> = states.iter().filter_map(|state| state.time).collect();
+    let mut times: Vec<u64> = desk_states.iter().filter_map(|state| state.time).collect();
     times.sort_unstable();
     times.get(times.len() / 2).copied()
 }
@@ -350,7 +350,7 @@ fn printed_card(election: &Election, card: &Card, pages: Option<&CardAddresses>)
          elija un PIN. Después bastan en el mismo puesto y dirección el número de la tarjeta y el PIN. No muestre el código a nadie. Si \
          pierde la tarjeta, avise de inmediato a un supervisor.",
     ];
-    let scan = match pages {
+    let qr_text = match pages {
         Some(pages) => sign_in_link(&pages.first, card),
         None => code.clone(),
     };
@@ -368,8 +368,8 @@ fn printed_card(election: &Election, card: &Card, pages: Option<&CardAddresses>)
         title: "Card for headquarters / Tarjeta de la sede".to_owned(),
         notice: None,
         details: facts,
-        qr_text: Some(scan),
-        second_qr: pages.and_then(|it| it.second_code("/desk", |pages| sign_in_link(pages, card))),
+        qr_text: Some(qr_text),
+        second_qr: pages.and_then(|it| it.second_qr("/desk", |pages| sign_in_link(pages, card))),
         code_chunks: vec![code],
         advice: advice.map(str::to_owned).to_vec(),
     }

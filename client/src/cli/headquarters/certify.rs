@@ -217,8 +217,8 @@ fn no_totals_failure(what: &str) -> Failure {
 /// Whether a row of the totals has the result that is shown. Its other numbers include the test line.
 fn matches_results(contest_rules: &Rules, row: &TotalsRow, current: &[v1::GroupResult]) -> bool {
     let id = row.group.as_ref();
-    let group = id.and_then(|id| contest_rules.part_group(id));
-    let Some((group, signed_result)) = group.zip(row.sde.as_ref()) else {
+    let id_in_contest = id.and_then(|id| contest_rules.part_group(id));
+    let Some((group, signed_result)) = id_in_contest.zip(row.sde.as_ref()) else {
         return true;
     };
     let result = match current.iter().find(|it| it.group == group.as_str()) {

@@ -80,8 +80,8 @@ pub(crate) struct SendChairList {
 impl SendChairList {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
         let election = trust::open_folder(&self.remote.trust)?.election;
-        let clock = self.clock(&election)?;
-        let chairs = self.chairs(output, &election, &clock)?;
+        let time_context = self.time_context(&election)?;
+        let chairs = self.chairs(output, &election, &time_context)?;
         let registrar = self.passphrases.signer(output, &self.key)?;
         on_network(async {
             let desks = self.remote.network.desks()?;
@@ -119,7 +119,7 @@ impl SendChairList {
             .with("people", people)
             .with("precincts_with_a_chair", with_chair.count())
             .with("precincts_with_an_end", with_end.count())
-            .with_nonempty("caucuses_end", describe_end_times(&chairs, &clock))
+            .with_nonempty("caucuses_end", describe_end_times(&chairs, &time_context))
             .with("precincts", precincts);
         let headline = "Headquarters has the list; precincts that are not in it keep their chairs.\n\
                         Delete the file when you no longer need it. It has:";
@@ -127,7 +127,7 @@ impl SendChairList {
     }
 
     /// Times are in the zone of the flag, else in the election's, else in this machine's.
-    fn clock(&self, election: &Election) -> Outcome<Clock> {
+    fn time_context(&self, election: &Election) -> Outcome<Clock> {
         let zone = match &self.time_zone {
             Some(zone) => Some(zone.clone()),
             None => on_network(async {
@@ -149,7 +149,7 @@ impl SendChairList {
         &self,
         output: Output,
         election: &Election,
-        clock: &Clock,
+        time_context: &Clock,
     ) -> Outcome<Vec<ListedChair>> {
         let list = ChairFile::open(&self.list, self.sheet.as_deref(), &self.columns, warn)?;
         let guess = list.guessed_columns();
@@ -157,9 +157,9 @@ impl SendChairList {
             guessed_columns::show(&guess, output);
         }
         let roster = election.latest().roster();
-        let chairs = list.read(roster, clock, self.remove, warn)?;
+        let chairs = list.read(roster, time_context, self.remove, warn)?;
         if !self.yes {
-            if let Some(ends) = describe_end_times(&chairs, clock) {
+            if let Some(ends) = describe_end_times(&chairs, time_context) {
                 output.say(&format!("the caucuses end {ends}"));
             }
             guessed_columns::confirm(&guess, output)?;

@@ -62,7 +62,7 @@ impl Act for Dispute {
         if let Some(claim) = self.cells.iter().find(|claim| !rules.has(&claim.cell)) {
             return Err(unknown_cell(rules, &claim.cell));
         }
-        let (of, current) = self.report.find(session, &self.unit).await?;
+        let (report_hash, current) = self.report.find(session, &self.unit).await?;
         if let Some(current) = &current {
             check_claims(current, &self.cells)?;
         }
@@ -71,7 +71,7 @@ impl Act for Dispute {
         Ok(Leaf::Dispute(receipt::leaf::Dispute {
             header: session.header(),
             unit: self.unit,
-            of,
+            of: report_hash,
             cells,
             reason: self.why.reason,
         }))

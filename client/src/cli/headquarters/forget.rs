@@ -76,7 +76,9 @@ impl Forget {
         if check {
             return match deletion_count? {
                 0 => Err(Failure::usage("nothing was deleted so far")),
-                number => print_status(output, &desks, &session.election, number, wait).await,
+                deletion_number => {
+                    print_status(output, &desks, &session.election, deletion_number, wait).await
+                }
             };
         }
         let (text, signatures) = match note {
@@ -87,10 +89,11 @@ impl Forget {
             }
             None => (request_text(deletion_count?, &session.election), Vec::new()),
         };
-        refuse_early(&session, &desks, signatures.len()).await?;
+        check_preconditions(&session, &desks, signatures.len()).await?;
         offer_to_save(&session, &desks, save_photographs).await?;
-        let ordinal = parse_signed_text::<ForgetRequest>(&text).map_or(0, |request| request.time);
-        warn(if ordinal > 1 {
+        let deletion_number =
+            parse_signed_text::<ForgetRequest>(&text).map_or(0, |request| request.time);
+        warn(if deletion_number > 1 {
             "the data was deleted before; this deletes what came since, and ends the cards made since. \
              --check shows the last deletion instead"
         } else {
@@ -107,18 +110,21 @@ impl Forget {
         };
         let answer = desks.ask(None, &request).await;
         answer.map_err(|error| desk_failure("nothing was deleted", &error))?;
-        print_status(output, &desks, &session.election, ordinal, wait).await
+        print_status(output, &desks, &session.election, deletion_number, wait).await
     }
 }
 
 /// Fails if the nodes would refuse, before anybody types a passphrase. `earlier_signers` have signed elsewhere.
-async fn refuse_early(
+async fn check_preconditions(
     session: &SigningSession,
     desks: &Desks,
     earlier_signers: usize,
 ) -> Outcome<()> {
-    let (states, options) = (desks.each().await, &session.options);
-    let reasons: Option<Vec<String>> = states.into_iter().map(|desk| desk.still_open).collect();
+    let (desk_states, options) = (desks.each().await, &session.options);
+    let reasons: Option<Vec<String>> = desk_states
+        .into_iter()
+        .map(|desk| desk.still_open)
+        .collect();
     let refusal = Failure::new(Exit::Refused, "nothing was deleted");
     match reasons.and_then(|mut all| all.pop()) {
         Some(why) if options.dry_run => warn(&format!("the nodes would refuse this now: {why}")),
@@ -184,10 +190,10 @@ async fn print_status(
     output: Output,
     desks: &Desks,
     election: &Election,
-    number: u64,
+    deletion_number: u64,
     wait: Duration,
 ) -> Outcome {
-    let (deleted, missing) = wait_for_deletion(desks, election, number, wait).await;
+    let (deleted, missing) = wait_for_deletion(desks, election, deletion_number, wait).await;
     let headline = if missing.is_empty() {
         "Every node has deleted the data. Delete the copies yourself; files of `tally backup` do not contain it."
     } else {
@@ -203,12 +209,14 @@ async fn print_status(
 
 /// How many deletions the nodes know.
 async fn count_deletions(desks: &Desks) -> Outcome<u64> {
-    let states = desks.each().await;
-    if states.is_empty() {
+    let desk_states = desks.each().await;
+    if desk_states.is_empty() {
         let advice = "if `desks.networks` limits headquarters to named networks, run the command in one of them";
         return Err(Failure::new(Exit::NoAnswer, "no node answers").advise(advice));
     }
-    let deletions = states.iter().filter_map(|desk| desk.forgotten.as_ref());
+    let deletions = desk_states
+        .iter()
+        .filter_map(|desk| desk.forgotten.as_ref());
     Ok(deletions.map(|it| it.times).max().unwrap_or_default())
 }
 
@@ -226,7 +234,7 @@ fn request_text(count: u64, election: &Election) -> String {
 async fn wait_for_deletion(
     desks: &Desks,
     election: &Election,
-    number: u64,
+    deletion_number: u64,
     timeout: Duration,
 ) -> (BTreeSet<String>, BTreeSet<String>) {
     let nodes = &election.latest().manifest().nodes;
@@ -234,9 +242,12 @@ async fn wait_for_deletion(
     let mut deleted = BTreeSet::new();
     let start = Instant::now();
     loop {
-        let states = desks.each().await;
-        for deletion in states.into_iter().filter_map(|desk| desk.forgotten) {
-            if deletion.is_off_disk && deletion.times >= number && missing.remove(&deletion.node) {
+        let desk_states = desks.each().await;
+        for deletion in desk_states.into_iter().filter_map(|desk| desk.forgotten) {
+            if deletion.is_off_disk
+                && deletion.times >= deletion_number
+                && missing.remove(&deletion.node)
+            {
                 deleted.insert(deletion.node);
             }
         }

@@ -90,7 +90,8 @@ impl PollMailbox {
 
     fn credentials(&self) -> Outcome<Credentials> {
         let text = secrets::read_text(&self.password_file)?;
-        if !TokenFile::is_one(&text) {
+        let is_token_file = TokenFile::is_one(&text);
+        if !is_token_file {
             let password = text.lines().next().unwrap_or_default();
             return Ok(Credentials::Password(password.trim().to_owned()));
         }

@@ -25,7 +25,7 @@ Examples:
   tally publish --county polk --reason 'checked' --sign-only polk.note --key publisher-1.key")]
 pub(crate) struct Publish {
     #[command(flatten)]
-    gate: GateArgs,
+    args: PublishOrHoldArgs,
     /// Also publish the counties and units that were withheld by name.
     #[arg(long)]
     lift_holds: bool,
@@ -46,12 +46,12 @@ Examples:
       --key publisher-1.key --key publisher-2.key")]
 pub(crate) struct Hold {
     #[command(flatten)]
-    gate: GateArgs,
+    args: PublishOrHoldArgs,
 }
 
 /// The flags of both commands.
 #[derive(Debug, Args)]
-struct GateArgs {
+struct PublishOrHoldArgs {
     #[command(flatten)]
     scope: ScopeArgs,
     #[command(flatten)]
@@ -85,7 +85,7 @@ impl Act for Publish {
     }
 
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        self.gate.read(session).map(Leaf::Publish)
+        self.args.read(session).map(Leaf::Publish)
     }
 }
 
@@ -97,11 +97,11 @@ impl Act for Hold {
     }
 
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        self.gate.read(session).map(Leaf::Hold)
+        self.args.read(session).map(Leaf::Hold)
     }
 }
 
-impl GateArgs {
+impl PublishOrHoldArgs {
     fn read(self, session: &SigningSession) -> Outcome<Gate> {
         Ok(Gate {
             scope: self.scope.read(session)?,

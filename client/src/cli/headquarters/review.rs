@@ -59,13 +59,13 @@ pub(crate) struct Review {
 impl Act for Review {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         session.check_unit(&self.unit);
-        let (of, current) = self.report.find(session, &self.unit).await?;
+        let (report_hash, current) = self.report.find(session, &self.unit).await?;
         let mut findings = self.accept;
         let decision = if !findings.is_empty() {
             Decision::Accept
         } else if let Some(name) = &self.take {
             let entry = name.find(session).await?;
-            check_take(session, &self.unit, &entry, current.as_ref())?;
+            check_chosen_figures(session, &self.unit, &entry, current.as_ref())?;
             Decision::Take(entry.hash)
         } else if self.ask {
             Decision::Ask
@@ -81,7 +81,7 @@ impl Act for Review {
         Ok(Leaf::Review(receipt::leaf::Review {
             header: session.header(),
             unit: self.unit,
-            of,
+            of: report_hash,
             decision,
             findings,
             reason: self.why.reason,
@@ -90,7 +90,7 @@ impl Act for Review {
 }
 
 /// Checks that a leaf has figures for this unit, and shows what they would change.
-fn check_take(
+fn check_chosen_figures(
     session: &SigningSession,
     unit: &UnitId,
     entry: &FoundLeaf,

@@ -99,7 +99,8 @@ fn read_acts(file: &Path) -> Outcome<Acts> {
         Ok(PendingAct { leaf, signatures })
     };
     let bytes = files::read(file)?;
-    let notes = split_notes(&as_written(&bytes));
+    let repaired = as_written(&bytes);
+    let notes = split_notes(&repaired);
     let mut acts = notes.iter().map(|note| act(note));
     let first = acts.next().ok_or_else(not_a_note)??;
     let narrower = acts.collect::<Outcome<Vec<PendingAct>>>()?;

@@ -29,7 +29,7 @@ pub(crate) struct Void {
 impl Act for Void {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         session.check_unit(&self.unit);
-        let (of, current) = self.report.find(session, &self.unit).await?;
+        let (report_hash, current) = self.report.find(session, &self.unit).await?;
         let others = current.iter().flat_map(|report| &report.other_records);
         for entry in others.filter(|record| record.standing == "attests") {
             warn(&format!(
@@ -41,7 +41,7 @@ impl Act for Void {
         Ok(Leaf::Void(receipt::leaf::Void {
             header: session.header(),
             unit: self.unit,
-            of,
+            of: report_hash,
             reason: self.why.reason,
         }))
     }

@@ -54,7 +54,7 @@ impl SecondPages {
 
 impl CardAddresses {
     /// A card's second code. `link` makes its content from an address, and `path` is the page that people can type.
-    pub(crate) fn second_code(
+    pub(crate) fn second_qr(
         &self,
         path: &str,
         link: impl Fn(&str) -> String,

@@ -142,11 +142,11 @@ impl SigningSession {
     fn describe(&self, acts: &Acts, answer: Option<&ActEffect>, wording: &Wording) -> Vec<String> {
         let leaf = &acts.first.leaf;
         let mut description = describe::leaf_lines(leaf, &self.election, wording);
-        let gates = acts
+        let narrower = acts
             .narrower
             .iter()
             .filter_map(|act| effect::gate(&act.leaf));
-        let names = gates.map(|gate| describe::scope(&self.election, &gate.scope, wording));
+        let names = narrower.map(|act| describe::scope(&self.election, &act.scope, wording));
         let names: Vec<String> = names.collect();
         if !names.is_empty() {
             description.push(row("also by name", names.join(", ")));
@@ -224,7 +224,7 @@ impl SigningSession {
                 "if the embargo still lasts, publishing everything ends it: every report becomes public for good",
             );
         }
-        if effect::gate(leaf).is_some_and(|gate| !matches!(gate.scope, Scope::Unit(_))) {
+        if effect::gate(leaf).is_some_and(|act| !matches!(act.scope, Scope::Unit(_))) {
             warn(
                 "no node shows the effect or its warnings; counties and precincts that were published or withheld by name stay as they are",
             );

@@ -10,11 +10,12 @@ use super::output::counted;
 
 /// Each candidate's name and id, in the order of the paper.
 pub(crate) fn candidates(rules: &Rules) -> Vec<String> {
-    let ids = rules.parts().flat_map(|contest_rules| {
+    let qualified_ids = rules.parts().flat_map(|contest_rules| {
         let groups = contest_rules.groups().iter();
         groups.map(|group| contest_rules.whole_group(&group.id))
     });
-    ids.filter_map(|id| rules.group(&id))
+    qualified_ids
+        .filter_map(|id| rules.group(&id))
         .map(|group| format!("{} ({})", group.name, group.id))
         .collect()
 }

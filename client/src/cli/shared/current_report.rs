@@ -226,9 +226,13 @@ pub(crate) fn changes(rules: &Rules, before: &Worksheet, after: &Worksheet) -> V
     differences.sort_by(|one, other| one.cell.group.cmp(&other.cell.group));
     let wording = Wording::from_rules(rules);
     let changes = differences.iter().map(|difference| {
-        let Difference { cell, head, other } = difference;
+        let Difference {
+            cell,
+            head: old,
+            other: new,
+        } = difference;
         let cell_name = describe::cell(rules, cell, &wording);
-        format!("{cell_name}: {head} -> {other}")
+        format!("{cell_name}: {old} -> {new}")
     });
     let ties = (before.ties != after.ties).then(|| "games of chance".to_owned());
     let added = before.missing_groups(rules).into_iter();

@@ -174,8 +174,8 @@ fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording)
         row(&column.name, number.unwrap_or_default())
     };
     let (full_sheet, form) = (&figures.worksheet, rules.form());
-    let room_rows = form.room().iter().map(|it| total_row(full_sheet, it));
-    let mut lines: Vec<String> = room_rows.collect();
+    let precinct_totals = form.room().iter().map(|it| total_row(full_sheet, it));
+    let mut lines: Vec<String> = precinct_totals.collect();
     let contests = rules.parts();
     for (contest_rules, sheet) in contests.filter_map(|it| Some((it, full_sheet.part(it)?))) {
         lines.extend(contest_rules.contest().map(|contest| contest.name.clone()));
@@ -193,8 +193,8 @@ fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording)
             row(&column.name, cells.collect::<Vec<_>>().join(separator))
         }));
         if rules.has_contests() {
-            let columns = contest_rules.each_columns().iter();
-            lines.extend(columns.map(|column| total_row(&sheet, column)));
+            let contest_columns = contest_rules.each_columns().iter();
+            lines.extend(contest_columns.map(|column| total_row(&sheet, column)));
         }
     }
     let ties = full_sheet.ties.iter();
@@ -248,11 +248,11 @@ impl Describer<'_> {
             }
             Leaf::Recanvass(recount) => self.recount("Recanvass", recount),
             Leaf::Recount(recount) => self.recount("Recount", recount),
-            Leaf::Publish(gate) => vec![format!(
+            Leaf::Publish(publish) => vec![format!(
                 "Show the results of {} on the result pages and feeds",
-                scope(self.election, &gate.scope, self.wording)
+                scope(self.election, &publish.scope, self.wording)
             )],
-            Leaf::Hold(gate) => self.hold(&gate.scope),
+            Leaf::Hold(hold) => self.hold(&hold.scope),
             Leaf::Enrol(enrol) => self.enrol(enrol),
             Leaf::Vouchers(it) => vec![format!("Give {} telephone codes", self.unit(&it.unit))],
             Leaf::Revoke(revoke) => revocation(revoke, self.wording),

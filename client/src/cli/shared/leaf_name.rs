@@ -83,7 +83,9 @@ impl FoundLeaf {
 fn from_receipt(file: &std::path::Path, election: &Election) -> Outcome<FoundLeaf> {
     let name = file.display();
     let what = format!("`{name}` is neither a leaf's number, its hash nor a receipt");
-    let unverified = UnverifiedReceipt::parse(&as_written(&files::read(file)?))
+    let bytes = files::read(file)?;
+    let repaired = as_written(&bytes);
+    let unverified = UnverifiedReceipt::parse(&repaired)
         .or_fail(Exit::Usage, what)
         .advise("`tally outbox list` lists the leaves of the reports in this outbox")?;
     trust::require_known_kind(&unverified, election)?;

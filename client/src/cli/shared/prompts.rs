@@ -1,6 +1,6 @@
 //! Asks for the cells of a sheet in the order of the paper, and for a game of chance if the rules require one.
 //!
-//! [`Questions`] is a trait so that tests can answer without a terminal.
+//! [`Prompter`] is a trait so that tests can answer without a terminal.
 
 use caucus::{
     Alignments, Award, AwardRules, Chance, Column, People, RawRow, RawTie, RawWorksheet, Rules,
@@ -13,7 +13,7 @@ use dialoguer::{Input, Select};
 use super::{Exit, Failure, OrFail, Outcome, Output, describe, remarks};
 
 /// The source of answers.
-pub(crate) trait Questions {
+pub(crate) trait Prompter {
     /// Asks for a number. `default` is the earlier answer.
     fn number(&mut self, question: &str, default: Option<i64>) -> Outcome<i64>;
     /// Asks for a number; the cell may be unreadable.
@@ -27,7 +27,7 @@ pub(crate) trait Questions {
 /// Asks for every figure of a sheet. `old_answers` has the earlier answers. `save` is called after each answer, so that no
 /// answer is lost.
 pub(crate) fn ask_sheet(
-    questions: &mut impl Questions,
+    prompter: &mut impl Prompter,
     unit: &Unit,
     rules: &Rules,
     old_answers: RawWorksheet,
@@ -37,16 +37,17 @@ pub(crate) fn ask_sheet(
         unit: unit.id.to_string(),
         ..old_answers
     };
-    questions.say(&format!("{} ({})", unit.name, unit.id));
+    prompter.say(&format!("{} ({})", unit.name, unit.id));
     let form = rules.form();
-    for column in form.room() {
+    let precinct_columns = form.room();
+    for column in precinct_columns {
         let default = raw.room.get(column.id.as_str()).copied();
-        let number = questions.number(&column.name, default)?;
+        let number = prompter.number(&column.name, default)?;
         raw.room.insert(column.id.to_string(), number);
         save(&raw)?;
     }
     if rules.has_contests() {
-        return ask_contests(questions, rules.of_unit(unit), raw, save);
+        return ask_contests(prompter, rules.of_unit(unit), raw, save);
     }
     // The delegates are asked for last, after the award has been calculated from the counts.
     let is_award =
@@ -56,17 +57,17 @@ pub(crate) fn ask_sheet(
         if index == 1
             && let Some(threshold) = threshold(unit, rules, &raw)
         {
-            questions.say(&format!("a group needs {threshold} people to be viable"));
+            prompter.say(&format!("a group needs {threshold} people to be viable"));
         }
         for group in rules.groups() {
-            ask_cell(questions, &mut raw, group, column)?;
+            ask_cell(prompter, &mut raw, group, column)?;
             save(&raw)?;
         }
     }
     if rules.award().is_none() {
         return Ok(raw);
     }
-    ask_games(questions, unit, rules, &mut raw, &mut save)?;
+    ask_games(prompter, unit, rules, &mut raw, &mut save)?;
     let final_counts = counts_so_far(&raw, unit, rules);
     let final_counts = final_counts.map(|sheet| Alignments::of(rules, &sheet).last);
     for column in form.columns().iter().filter(is_award) {
@@ -77,7 +78,7 @@ pub(crate) fn ask_sheet(
             if is_empty {
                 row_mut(&mut raw, group).insert(column.id.to_string(), 0);
             } else {
-                ask_cell(questions, &mut raw, group, column)?;
+                ask_cell(prompter, &mut raw, group, column)?;
             }
             save(&raw)?;
         }
@@ -87,7 +88,7 @@ pub(crate) fn ask_sheet(
 
 /// Asks for the cells of each contest of a unit's sheet.
 fn ask_contests(
-    questions: &mut impl Questions,
+    prompter: &mut impl Prompter,
     rules: &Rules,
     mut raw: RawWorksheet,
     mut save: impl FnMut(&RawWorksheet) -> Outcome<()>,
@@ -96,18 +97,20 @@ fn ask_contests(
         let Some(contest) = contest_rules.contest() else {
             continue;
         };
-        questions.say(&contest.name);
+        prompter.say(&contest.name);
         for column in rules.form().columns() {
             for group in contest_rules.groups() {
-                let (id, name) = (contest_rules.whole_group(&group.id), group.name.clone());
-                ask_cell(questions, &mut raw, &caucus::Group { id, name }, column)?;
+                let qualified_id = contest_rules.whole_group(&group.id);
+                let (id, name) = (qualified_id, group.name.clone());
+                ask_cell(prompter, &mut raw, &caucus::Group { id, name }, column)?;
                 save(&raw)?;
             }
         }
         let (id, name) = (contest.id.row(), contest.name.clone());
         let contest_row = caucus::Group { id, name };
-        for column in contest_rules.each_columns() {
-            ask_cell(questions, &mut raw, &contest_row, column)?;
+        let contest_columns = contest_rules.each_columns();
+        for column in contest_columns {
+            ask_cell(prompter, &mut raw, &contest_row, column)?;
             save(&raw)?;
         }
     }
@@ -116,14 +119,14 @@ fn ask_contests(
 
 /// Asks for one cell.
 fn ask_cell(
-    questions: &mut impl Questions,
+    prompter: &mut impl Prompter,
     raw: &mut RawWorksheet,
     group: &caucus::Group,
     column: &Column,
 ) -> Outcome<()> {
     let cells = row_mut(raw, group);
     let default = cells.get(column.id.as_str()).copied();
-    let number = questions.number(&format!("{}, {}", column.name, group.name), default)?;
+    let number = prompter.number(&format!("{}, {}", column.name, group.name), default)?;
     cells.insert(column.id.to_string(), number);
     Ok(())
 }
@@ -143,7 +146,7 @@ fn row_mut<'a>(raw: &'a mut RawWorksheet, group: &caucus::Group) -> &'a mut RawR
 /// Calculates the award from the counts, shows it, and asks for each game of chance that is due. Keeps games that were
 /// typed before if they are still due.
 fn ask_games(
-    questions: &mut impl Questions,
+    prompter: &mut impl Prompter,
     unit: &Unit,
     rules: &Rules,
     raw: &mut RawWorksheet,
@@ -159,8 +162,8 @@ fn ask_games(
         save(raw)?;
     }
     while let Award::TieToBreak(tie) = caucus::award(rules, unit, &counts) {
-        questions.say(&remarks::game_due_text(&tie));
-        let Some(game) = ask_game(questions, rules, &tie)? else {
+        prompter.say(&remarks::game_due_text(&tie));
+        let Some(game) = ask_game(prompter, rules, &tie)? else {
             break;
         };
         raw.ties.push(game);
@@ -170,9 +173,9 @@ fn ask_games(
             Some(_) | None => break,
         }
     }
-    questions.say("The award for these counts:");
-    for line in caucus::worked(rules, unit, &counts) {
-        questions.say(&format!("  {line}"));
+    prompter.say("The award for these counts:");
+    for award_step in caucus::worked(rules, unit, &counts) {
+        prompter.say(&format!("  {award_step}"));
     }
     Ok(())
 }
@@ -213,7 +216,7 @@ fn counts_so_far(raw: &RawWorksheet, unit: &Unit, rules: &Rules) -> Option<Works
 
 /// Asks for the result of one game of chance; `None` if it was not played.
 fn ask_game(
-    questions: &mut impl Questions,
+    prompter: &mut impl Prompter,
     rules: &Rules,
     tie: &TieToBreak,
 ) -> Outcome<Option<RawTie>> {
@@ -225,7 +228,7 @@ fn ask_game(
     });
     let methods = methods.chain(["it was not played, or the result is unknown"]);
     let methods: Vec<String> = methods.map(str::to_owned).collect();
-    let Some(&by) = chances.get(questions.choose("how it was settled", &methods)?) else {
+    let Some(&by) = chances.get(prompter.choose("how it was settled", &methods)?) else {
         return Ok(None);
     };
     let name = |group| describe::group(rules, group);
@@ -235,7 +238,7 @@ fn ask_game(
         caucus::TieKind::Merge => "who had to realign",
     };
     let choices: Vec<String> = tie.groups.iter().map(name).collect();
-    let index = questions.choose(question, &choices)?;
+    let index = prompter.choose(question, &choices)?;
     let settled_for = tie.groups.get(index).map(ToString::to_string);
     Ok(settled_for.map(|settled_for| RawTie {
         kind: tie.kind,
@@ -248,33 +251,35 @@ fn ask_game(
 /// Asks for every cell of a sheet for a second record. It calculates and compares nothing, because the record must have
 /// the figures as they are on the sheet.
 pub(crate) fn ask_attested(
-    questions: &mut impl Questions,
+    prompter: &mut impl Prompter,
     unit: &Unit,
     rules: &Rules,
 ) -> Outcome<AttestedSheet> {
     let Unit { id, name, .. } = unit;
-    questions.say(&format!("{name} ({id}); - where a cell cannot be read"));
+    prompter.say(&format!("{name} ({id}); - where a cell cannot be read"));
     let mut sheet = AttestedSheet {
         unit: unit.id.to_string(),
         ..AttestedSheet::default()
     };
-    for column in rules.form().room() {
-        let cell = questions.cell(&column.name)?;
+    let precinct_columns = rules.form().room();
+    for column in precinct_columns {
+        let cell = prompter.cell(&column.name)?;
         sheet.room.insert(column.id.to_string(), cell);
     }
     let form = rules.form();
     for contest_rules in rules.of_unit(unit).parts() {
         if let Some(contest) = contest_rules.contest() {
-            questions.say(&contest.name);
+            prompter.say(&contest.name);
         }
         let groups = contest_rules.groups().iter();
-        let groups = groups.map(|it| (contest_rules.whole_group(&it.id), &it.name, form.columns()));
+        let qualified_groups =
+            groups.map(|it| (contest_rules.whole_group(&it.id), &it.name, form.columns()));
         let contest_row = contest_rules
             .contest()
             .map(|it| (it.id.row(), &it.name, contest_rules.each_columns()));
-        for (id, name, columns) in groups.chain(contest_row) {
+        for (id, name, columns) in qualified_groups.chain(contest_row) {
             for column in columns {
-                let cell = questions.cell(&format!("{}, {name}", column.name))?;
+                let cell = prompter.cell(&format!("{}, {name}", column.name))?;
                 let row = sheet.groups.entry(id.to_string()).or_default();
                 row.insert(column.id.to_string(), cell);
             }
@@ -301,7 +306,7 @@ impl Terminal {
     }
 }
 
-impl Questions for Terminal {
+impl Prompter for Terminal {
     fn number(&mut self, question: &str, default: Option<i64>) -> Outcome<i64> {
         let mut input = Input::<String>::new()
             .with_prompt(question)

@@ -162,8 +162,8 @@ pub(crate) async fn deliver(
         Delivery::Refused { refusal, node, .. } => {
             outbox.mark_refused(name, &refusal)?;
             let node = node_name(connections, node);
-            let has_others = connections.addresses().count() > 1;
-            Ok(refused_result(result, refusal, node, has_others))
+            let has_other_nodes = connections.addresses().count() > 1;
+            Ok(refused_result(result, refusal, node, has_other_nodes))
         }
         Delivery::NotYet(not_yet) => {
             if let Some((effect, leaf)) = not_yet.recorded {
@@ -253,9 +253,9 @@ fn refused_result(
     result: SendResult,
     refusal: Refused,
     node: &str,
-    has_others: bool,
+    has_other_nodes: bool,
 ) -> SendResult {
-    let suffix = if has_others {
+    let suffix = if has_other_nodes {
         " and most of the others"
     } else {
         ""

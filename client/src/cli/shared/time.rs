@@ -103,13 +103,13 @@ impl FromStr for WrittenTime {
         if let Ok(seconds) = text.parse() {
             return Ok(WrittenTime(TimeForm::Exact(UnixSeconds::new(seconds))));
         }
-        let (clock, zone) = split_zone(text);
+        let (date_time, zone) = split_zone(text);
         let offset = zone.as_ref().and_then(|zone| zone.to_fixed_offset().ok());
         // No zone is that far behind UTC, so this is a span such as `19:00-21:00`.
         if offset.is_some_and(|offset| offset < jiff::tz::offset(-12)) {
             return Err(FORMAT_ADVICE.to_owned());
         }
-        let civil = parse_date_time(clock).map(|time| TimeForm::Civil(time, zone));
+        let civil = parse_date_time(date_time).map(|time| TimeForm::Civil(time, zone));
         // The rarer forms of RFC 3339 and RFC 9557, such as fractions of a second.
         let exact = || {
             text.parse()
@@ -128,18 +128,21 @@ fn unix_seconds(moment: Timestamp) -> Option<UnixSeconds> {
 /// Splits off `Z`, `UTC`, an offset or a zone's full name. Abbreviations are not read: three zones are called CST.
 fn split_zone(text: &str) -> (&str, Option<TimeZone>) {
     let mut utc_names = ["UTC", "utc", "GMT", "Z"].into_iter();
-    if let Some(clock) = utc_names.find_map(|name| text.strip_suffix(name)) {
-        return (clock, Some(TimeZone::UTC));
+    if let Some(date_time) = utc_names.find_map(|name| text.strip_suffix(name)) {
+        return (date_time, Some(TimeZone::UTC));
     }
     let name = text.rsplit_once(' ').filter(|(_, name)| name.contains('/'));
     let index = text.rfind(['+', '-']);
     let offset = index.and_then(|index| text.split_at_checked(index));
     // `7pm-10` is a span of hours.
     let offset = offset.filter(|(_, offset)| offset.len() > "-10".len());
-    let split = name.into_iter().chain(offset).find_map(|(clock, zone)| {
-        let zone = DateTimeParser::new().parse_time_zone(zone).ok()?;
-        Some((clock.trim_end_matches("UTC"), Some(zone)))
-    });
+    let split = name
+        .into_iter()
+        .chain(offset)
+        .find_map(|(date_time, zone)| {
+            let zone = DateTimeParser::new().parse_time_zone(zone).ok()?;
+            Some((date_time.trim_end_matches("UTC"), Some(zone)))
+        });
     split.unwrap_or((text, None))
 }
 

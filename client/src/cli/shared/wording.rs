@@ -35,15 +35,17 @@ impl Wording {
 
     /// For a screen, with the names of the candidates, contests and columns of these rules.
     pub(crate) fn from_rules(rules: &Rules) -> Self {
-        let groups = rules.parts().flat_map(|contest_rules| {
+        let qualified_ids = rules.parts().flat_map(|contest_rules| {
             let groups = contest_rules.groups().iter();
             groups.map(|group| contest_rules.whole_group(&group.id))
         });
         let contests = rules.parts().filter_map(Rules::contest);
-        let rows = groups.chain(contests.map(|contest| contest.id.row()));
+        let rows = qualified_ids.chain(contests.map(|contest| contest.id.row()));
         let rows = rows.filter_map(|id| Some((id.to_string(), rules.row_name(&id)?.to_owned())));
         let form = rules.form();
-        let columns = form.room().iter().chain(form.columns()).chain(form.each());
+        let (precinct_columns, contest_columns) = (form.room(), form.each());
+        let columns = precinct_columns.iter().chain(form.columns());
+        let columns = columns.chain(contest_columns);
         Self {
             rows: rows.collect(),
             columns: columns

@@ -225,16 +225,16 @@ impl Archive {
     ) -> Result<Hashes, ArchiveError> {
         let mut tree = self.tree.clone();
         let known_leaves = tree.size().get();
-        let full_bundles = known_leaves / u64::from(TILE_WIDTH);
-        for bundle in EntryBundle::all_of(size) {
-            if bundle.index < full_bundles {
+        let full_entry_bundles = known_leaves / u64::from(TILE_WIDTH);
+        for entry_bundle in EntryBundle::all_of(size) {
+            if entry_bundle.index < full_entry_bundles {
                 continue;
             }
-            let entries = match self.reusable_entries(&bundle, leftovers) {
+            let entries = match self.reusable_entries(&entry_bundle, leftovers) {
                 Some(entries) => entries,
-                None => self.download(source, &bundle).await?,
+                None => self.download(source, &entry_bundle).await?,
             };
-            for (index, entry) in bundle.leaves().zip(entries) {
+            for (index, entry) in entry_bundle.leaves().zip(entries) {
                 let hash = leaf_hash(&entry);
                 // The folder's last file of leaves may be partial, so the new one begins with known
                 // leaves. Their hashes in the tree are ours, so the root would not show a difference.
@@ -249,25 +249,32 @@ impl Archive {
     }
 
     /// Leaves that an interrupted run has written.
-    fn reusable_entries(&self, bundle: &EntryBundle, leftovers: Leftovers) -> Option<Vec<Vec<u8>>> {
+    fn reusable_entries(
+        &self,
+        entry_bundle: &EntryBundle,
+        leftovers: Leftovers,
+    ) -> Option<Vec<Vec<u8>>> {
         let is_usable = leftovers == Leftovers::Reuse
-            && bundle.width == TILE_WIDTH
-            && self.folder.has(&bundle.path());
+            && entry_bundle.width == TILE_WIDTH
+            && self.folder.has(&entry_bundle.path());
         is_usable
-            .then(|| self.folder.entries(bundle).ok())
+            .then(|| self.folder.entries(entry_bundle).ok())
             .flatten()
     }
 
     async fn download(
         &self,
         source: &Source,
-        bundle: &EntryBundle,
+        entry_bundle: &EntryBundle,
     ) -> Result<Vec<Vec<u8>>, ArchiveError> {
-        let entries = source.entries(bundle).await.map_err(ArchiveError::Source)?;
+        let entries = source
+            .entries(entry_bundle)
+            .await
+            .map_err(ArchiveError::Source)?;
         let bytes = EntryBundle::encode(entries.iter().map(Vec::as_slice)).ok_or_else(|| {
             ArchiveError::Source(Trouble::Misbehaved("a leaf that is too long".to_owned()))
         })?;
-        self.folder.write(&bundle.path(), &bytes)?;
+        self.folder.write(&entry_bundle.path(), &bytes)?;
         Ok(entries)
     }
 
@@ -291,8 +298,8 @@ impl Archive {
             .map(|tile| tile.path());
         let bundles = EntryBundle::all_of(new_size)
             .into_iter()
-            .filter(|bundle| bundle.width == TILE_WIDTH && !bundle.fits(old_size))
-            .map(|bundle| bundle.path());
+            .filter(|entry_bundle| entry_bundle.width == TILE_WIDTH && !entry_bundle.fits(old_size))
+            .map(|entry_bundle| entry_bundle.path());
         for full_path in tiles.chain(bundles) {
             let partial = self.folder.path().join(format!("{full_path}.p"));
             let _ = std::fs::remove_dir_all(partial);

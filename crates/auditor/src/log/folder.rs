@@ -54,8 +54,11 @@ impl FileError {
     }
 
     /// A file that does not contain the expected number of leaves.
-    pub(crate) fn wrong_entry_count(bundle: &EntryBundle) -> Self {
-        Self::invalid(bundle.path(), format!("not {} entries", bundle.width))
+    pub(crate) fn wrong_entry_count(entry_bundle: &EntryBundle) -> Self {
+        Self::invalid(
+            entry_bundle.path(),
+            format!("not {} entries", entry_bundle.width),
+        )
     }
 
     /// The file, by its path in the folder.
@@ -146,9 +149,9 @@ impl Folder {
     }
 
     /// The leaves of a bundle of entries.
-    pub fn entries(&self, bundle: &EntryBundle) -> Result<Vec<Vec<u8>>, FileError> {
-        let bytes = self.read(&bundle.path())?;
-        decode(bundle, &bytes)
+    pub fn entries(&self, entry_bundle: &EntryBundle) -> Result<Vec<Vec<u8>>, FileError> {
+        let bytes = self.read(&entry_bundle.path())?;
+        decode(entry_bundle, &bytes)
     }
 
     /// All leaves that the folder's checkpoint covers, in order. They are not verified, and all of them
@@ -157,18 +160,18 @@ impl Folder {
         let checkpoint = self.checkpoint()?;
         let size = checkpoint.map_or(TreeSize::new(0), |signed| signed.checkpoint().size);
         let mut leaves = Vec::new();
-        for bundle in EntryBundle::all_of(size) {
-            leaves.extend(self.entries(&bundle)?);
+        for entry_bundle in EntryBundle::all_of(size) {
+            leaves.extend(self.entries(&entry_bundle)?);
         }
         Ok(leaves)
     }
 }
 
 /// The leaves in a bundle's bytes.
-pub(crate) fn decode(bundle: &EntryBundle, bytes: &[u8]) -> Result<Vec<Vec<u8>>, FileError> {
-    let entries = bundle.decode(bytes);
+pub(crate) fn decode(entry_bundle: &EntryBundle, bytes: &[u8]) -> Result<Vec<Vec<u8>>, FileError> {
+    let entries = entry_bundle.decode(bytes);
     let owned = entries.map(|entries| entries.into_iter().map(<[u8]>::to_vec).collect());
-    owned.ok_or_else(|| FileError::wrong_entry_count(bundle))
+    owned.ok_or_else(|| FileError::wrong_entry_count(entry_bundle))
 }
 
 fn unreadable(file: &str, source: io::Error) -> FileError {

@@ -350,9 +350,12 @@ impl Monitor {
         let mut events = Vec::new();
         let mut index = from.get();
         while index < size.get() {
-            let bundle = entry_bundle_of(index, size);
-            let leaves = bundle.leaves();
-            for (leaf_index, entry) in leaves.clone().zip(self.archive.folder().entries(&bundle)?) {
+            let entry_bundle = entry_bundle_of(index, size);
+            let leaves = entry_bundle.leaves();
+            for (leaf_index, entry) in leaves
+                .clone()
+                .zip(self.archive.folder().entries(&entry_bundle)?)
+            {
                 if leaf_index >= index {
                     events.extend(self.read_leaf(leaf_index, &entry));
                 }

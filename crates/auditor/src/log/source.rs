@@ -94,12 +94,12 @@ impl Source {
     }
 
     /// The leaves of a bundle of entries.
-    pub async fn entries(&self, bundle: &EntryBundle) -> Result<Vec<Vec<u8>>, Trouble> {
+    pub async fn entries(&self, entry_bundle: &EntryBundle) -> Result<Vec<Vec<u8>>, Trouble> {
         match self {
-            Self::Node { connections, node } => fetch_pages(connections, *node, bundle).await,
+            Self::Node { connections, node } => fetch_pages(connections, *node, entry_bundle).await,
             Self::Web(web) => {
-                let bytes = web.require(&bundle.path()).await?;
-                decode(bundle, &bytes).map_err(|error| Trouble::Misbehaved(error.to_string()))
+                let bytes = web.require(&entry_bundle.path()).await?;
+                decode(entry_bundle, &bytes).map_err(|error| Trouble::Misbehaved(error.to_string()))
             }
         }
     }
@@ -163,10 +163,10 @@ impl Source {
 async fn fetch_pages(
     connections: &Connections,
     node: usize,
-    bundle: &EntryBundle,
+    entry_bundle: &EntryBundle,
 ) -> Result<Vec<Vec<u8>>, Trouble> {
-    let leaves = bundle.leaves();
-    let mut entries = Vec::with_capacity(usize::from(bundle.width));
+    let leaves = entry_bundle.leaves();
+    let mut entries = Vec::with_capacity(usize::from(entry_bundle.width));
     let mut from = leaves.start;
     while from < leaves.end {
         let limit = leaves.end.saturating_sub(from);
@@ -287,12 +287,12 @@ impl Web {
             let Some(bytes) = self.get(&name).await? else {
                 break;
             };
-            for (role, hash) in named_files(&manifest_note(&bytes)?) {
+            for (file_kind, hash) in named_files(&manifest_note(&bytes)?) {
                 if fetched_hashes.contains(&hash) {
                     continue;
                 }
                 fetched_hashes.push(hash);
-                let file = bundle::file_name(role, version);
+                let file = bundle::file_name(file_kind, version);
                 files.push(self.require(&format!("{BUNDLE}/{file}")).await?);
             }
             files.push(bytes);

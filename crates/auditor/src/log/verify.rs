@@ -268,30 +268,30 @@ fn find_damaged_file(
     tiles: &Hashes,
 ) -> Result<VerifyError, VerifyError> {
     let mut entries = Hashes::new();
-    let mut bad_bundle = None;
-    for bundle in EntryBundle::all_of(size) {
-        for (index, entry) in bundle.leaves().zip(folder.entries(&bundle)?) {
+    let mut bad_entry_bundle = None;
+    for entry_bundle in EntryBundle::all_of(size) {
+        for (index, entry) in entry_bundle.leaves().zip(folder.entries(&entry_bundle)?) {
             let hash = leaf_hash(&entry);
             entries.push(hash);
-            if bad_bundle.is_none() && tiles.leaf(index) != Some(*hash.as_hash()) {
-                bad_bundle = Some(bundle);
+            if bad_entry_bundle.is_none() && tiles.leaf(index) != Some(*hash.as_hash()) {
+                bad_entry_bundle = Some(entry_bundle);
             }
         }
     }
-    let file = match bad_bundle {
-        Some(bundle) => Tile {
+    let file = match bad_entry_bundle {
+        Some(entry_bundle) => Tile {
             level: 0,
-            index: bundle.index,
-            width: bundle.width,
+            index: entry_bundle.index,
+            width: entry_bundle.width,
         }
         .path(),
         None => CHECKPOINT.to_owned(),
     };
-    let what = match (entries.root_at(size) == Some(*root), bad_bundle) {
+    let what = match (entries.root_at(size) == Some(*root), bad_entry_bundle) {
         (true, _) => "its hashes do not match the leaves, which the checkpoint covers".into(),
-        (false, Some(bundle)) => format!(
+        (false, Some(entry_bundle)) => format!(
             "its hashes match neither `{}` nor the checkpoint",
-            bundle.path()
+            entry_bundle.path()
         ),
         (false, None) => "leaves and tiles agree, but it covers another tree: \
                           the log was rewritten, or this is another log's checkpoint"

@@ -23,14 +23,14 @@ pub fn header(election: &Election, random: &mut impl Random, now: UnixSeconds) -
 
 /// The address that opens a chair's page with her key. The secret comes after the `#`, so the browser
 /// never sends it. With the fingerprint, the page can verify the election without trusting a node.
-pub fn page_of(pages: &str, key: &SignerKey, election: Fingerprint) -> String {
-    let (page, secret) = (address_of(pages), key.to_secret_text());
-    format!("{page}#{secret}&election={election}")
+pub fn page_of(base_url: &str, key: &SignerKey, fingerprint: Fingerprint) -> String {
+    let (page, secret) = (address_of(base_url), key.to_secret_text());
+    format!("{page}#{secret}&election={fingerprint}")
 }
 
 /// The address of the chairs' page, to be typed by hand.
-pub fn address_of(pages: &str) -> String {
-    format!("{}/report", pages.trim_end_matches('/'))
+pub fn address_of(base_url: &str) -> String {
+    format!("{}/report", base_url.trim_end_matches('/'))
 }
 
 /// The secret key in an address that [`page_of`] made, or in a text that is only the key.

@@ -210,7 +210,8 @@ impl Sheet {
     pub fn blank(unit: &UnitId, rules: &Rules) -> String {
         let form = rules.form();
         let mut text = format!("unit = \"{unit}\"\n");
-        for column in form.room() {
+        let precinct_columns = form.room();
+        for column in precinct_columns {
             let _ = writeln!(text, "{} = 0  # {}", column.id, column.name);
         }
         for contest_rules in rules.parts() {
@@ -232,7 +233,7 @@ impl Sheet {
 
 /// The empty table of one contest, with its `each` numbers.
 fn blank_table(contest_rules: &Rules) -> String {
-    let own_columns = contest_rules.each_columns();
+    let contest_columns = contest_rules.each_columns();
     let columns = contest_rules.form().columns().iter();
     let names: Vec<&str> = columns.clone().map(|it| it.name.as_str()).collect();
     let zeros: Vec<String> = columns.map(|it| format!("{} = 0", it.id)).collect();
@@ -247,7 +248,7 @@ fn blank_table(contest_rules: &Rules) -> String {
     // A table has each key once, so a group with the id of an `each` number gets a table of its own.
     let has_column_name = |group: &&Group| {
         let id = group.id.as_str();
-        own_columns.iter().any(|it| it.id.as_str() == id)
+        contest_columns.iter().any(|it| it.id.as_str() == id)
     };
     let (clashing_groups, groups): (Vec<_>, Vec<_>) =
         contest_rules.groups().iter().partition(has_column_name);
@@ -256,12 +257,12 @@ fn blank_table(contest_rules: &Rules) -> String {
     for Group { id, name } in groups {
         let _ = writeln!(text, "{id:width$} = {{ {} }}  # {name}", zeros.join(", "));
     }
-    for column in own_columns {
+    for column in contest_columns {
         let _ = writeln!(text, "{} = 0  # {}", column.id, column.name);
     }
     for Group { id, name } in clashing_groups {
-        let (row, zeros) = (contest_rules.whole_group(id), zeros.join("\n"));
-        let _ = writeln!(text, "\n[groups.\"{row}\"]  # {name}\n{zeros}");
+        let (qualified_id, zeros) = (contest_rules.whole_group(id), zeros.join("\n"));
+        let _ = writeln!(text, "\n[groups.\"{qualified_id}\"]  # {name}\n{zeros}");
     }
     text
 }

@@ -90,14 +90,15 @@ pub(in crate::cli) async fn fetch_bundle(
         };
         match Election::open(&bundle, fingerprint) {
             Ok(election) => {
-                let (bundle, election) = source.shown(bundle, election).await;
+                let (proven_bundle, election) = source.shown(bundle, election).await;
                 let election = match proof {
                     ActivationProof::ByReceipt => election,
                     ActivationProof::ByReplay => {
-                        Election::open(&without_receipts(&bundle), fingerprint).unwrap_or(election)
+                        Election::open(&without_receipts(&proven_bundle), fingerprint)
+                            .unwrap_or(election)
                     }
                 };
-                return Ok((bundle, election));
+                return Ok((proven_bundle, election));
             }
             Err(error) => {
                 let source = source.name();

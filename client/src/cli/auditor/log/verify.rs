@@ -167,9 +167,9 @@ impl VerifiedLog {
     /// The totals of one part's candidates, with the ids that they have there.
     fn rows_of(&self, contest_rules: &Rules) -> impl Iterator<Item = ResultRow> {
         self.verified.statewide.iter().filter_map(|row| {
-            let group = Some(contest_rules.part_group(row.group.as_ref()?)?);
+            let id_in_contest = Some(contest_rules.part_group(row.group.as_ref()?)?);
             Some(ResultRow {
-                group,
+                group: id_in_contest,
                 ..row.clone()
             })
         })

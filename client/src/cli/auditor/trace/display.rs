@@ -135,7 +135,7 @@ impl TracedUnit {
             return self.award_table(wording);
         }
         // The room first, then the groups.
-        let (room_rows, groups): (Vec<_>, Vec<_>) =
+        let (precinct_totals, groups): (Vec<_>, Vec<_>) =
             unit.groups.iter().partition(|row| row.group.is_empty());
         // A contest's own row has numbers, but no result.
         let is_contest = |id: &str| self.wire.contests.iter().any(|it| it.id == id);
@@ -143,7 +143,7 @@ impl TracedUnit {
         let groups = groups.into_iter();
         let groups =
             groups.filter(|row| has_figures(row) || is_all_contests && is_contest(&row.group));
-        let rows = room_rows.into_iter().chain(groups);
+        let rows = precinct_totals.into_iter().chain(groups);
         let rows: Vec<String> = rows.map(|row| numbers_text(row, wording)).collect();
         format!("{}\n  {}", self.source_text(), rows.join("\n  "))
     }

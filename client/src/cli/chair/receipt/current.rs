@@ -82,11 +82,11 @@ impl Current {
             Err(_) if current_index.is_none() => None,
             found => found?,
         };
-        let head = report.as_ref();
-        let is_current =
-            current_index.is_some() && head.is_some_and(|head| head.hash == receipt.leaf_hash());
-        let relation_of = |head: &CurrentReport| {
-            let mut records = head.other_records.iter();
+        let current = report.as_ref();
+        let is_current = current_index.is_some()
+            && current.is_some_and(|current| current.hash == receipt.leaf_hash());
+        let relation_of = |current: &CurrentReport| {
+            let mut records = current.other_records.iter();
             records
                 .find(|record| Some(record.leaf_index) == current_index)
                 .map(|record| record.standing.clone())
@@ -97,10 +97,10 @@ impl Current {
             current_leaf_index: current_index,
             lost,
             is_current,
-            unit_state: head.map(|head| head.state.clone()),
-            head_leaf_index: head.map(|head| head.leaf_index),
-            head_seq: head.map(|head| head.seq),
-            relation_to_current: head.and_then(relation_of),
+            unit_state: current.map(|current| current.state.clone()),
+            head_leaf_index: current.map(|current| current.leaf_index),
+            head_seq: current.map(|current| current.seq),
+            relation_to_current: current.and_then(relation_of),
             is_report: receipt.leaf().kind() == LeafKind::Submission,
         };
         output.result("tally.receipt-current/v1", &answer, || answer.to_text())?;
@@ -142,17 +142,21 @@ impl CurrentReportAnswer {
         };
         let old_index = self.old_index_text();
         let status = match (self.is_current, self.head_leaf_index, self.head_seq) {
-            (true, Some(head), _) => {
+            (true, Some(current_leaf), _) => {
                 let state = describe::state_text(self.unit_state.as_deref().unwrap_or("received"));
-                return format!("CURRENT: leaf {head} counts for {unit}; it is {state}{old_index}");
+                return format!(
+                    "CURRENT: leaf {current_leaf} counts for {unit}; it is {state}{old_index}"
+                );
             }
-            (_, Some(head), Some(seq)) => {
+            (_, Some(current_leaf), Some(seq)) => {
                 let verdict = if self.is_report {
                     "REPLACED"
                 } else {
                     "NOT A REPORT"
                 };
-                format!("{verdict}: leaf {head}, report {seq} of the unit, counts for {unit}")
+                format!(
+                    "{verdict}: leaf {current_leaf}, report {seq} of the unit, counts for {unit}"
+                )
             }
             (_, _, _) => format!("NO REPORT counts for {unit} now"),
         };

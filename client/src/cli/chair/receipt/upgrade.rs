@@ -92,12 +92,12 @@ impl UpgradeReceipt {
         for file in &self.files {
             let unverified = super::read_full(file)?;
             trust::require_known_kind(&unverified, &opened.election)?;
-            let current = super::require_valid(file, &unverified, &opened.election);
-            let (_, current) = current.map_err(|failure| {
+            let old_receipt = super::require_valid(file, &unverified, &opened.election);
+            let (_, old_receipt) = old_receipt.map_err(|failure| {
                 failure
                     .advise("`tally receipt verify FILE` names every check; nothing was replaced")
             })?;
-            match fetch_final(&connections, &opened.election, file, &current).await? {
+            match fetch_final(&connections, &opened.election, file, &old_receipt).await? {
                 Ok(upgrade) => {
                     if let Some(receipt) = upgrade {
                         replace_file(file, &receipt.to_bytes())?;
@@ -214,7 +214,7 @@ async fn fetch_final(
     connections: &Connections,
     election: &Election,
     file: &Path,
-    current: &Receipt,
+    old_receipt: &Receipt,
 ) -> Outcome<Result<Option<Receipt>, PendingReceipt>> {
     let pending = |sentence: String, missing| {
         let file = file.display().to_string();
@@ -224,31 +224,32 @@ async fn fetch_final(
             missing,
         }))
     };
-    if current.level() == ReceiptLevel::Final {
+    if old_receipt.level() == ReceiptLevel::Final {
         return Ok(Ok(None));
     }
     if election.latest().final_policy().is_none() {
         return pending(NO_WITNESS.to_owned(), None);
     }
-    let leaf = hash_request(&current.leaf_hash());
+    let leaf = hash_request(&old_receipt.leaf_hash());
     let FoundReceipt::Receipt(unverified) =
         fetch_receipt(connections, leaf, v1::Level::Final).await?
     else {
         // The node may be behind the cluster. The given receipt proves that the leaf exists.
-        let (leaf, level) = (current.index(), ReceiptLevel::Final);
+        let (leaf, level) = (old_receipt.index(), ReceiptLevel::Final);
         let missing =
-            MissingSignatures::fetch(connections, election, leaf, level, Some(current)).await;
+            MissingSignatures::fetch(connections, election, leaf, level, Some(old_receipt)).await;
         return pending(missing.to_text(), Some(missing));
     };
     let why = match verify_receipt(&unverified, election) {
         Err(why) => format!("a node sent a receipt that is not valid: {why}"),
-        Ok(candidate)
-            if candidate.entry() != current.entry() || candidate.index() != current.index() =>
+        Ok(new_receipt)
+            if new_receipt.entry() != old_receipt.entry()
+                || new_receipt.index() != old_receipt.index() =>
         {
             "a node sent the receipt of another leaf".to_owned()
         }
-        Ok(candidate) if candidate.level() == ReceiptLevel::Final => {
-            return Ok(Ok(Some(candidate)));
+        Ok(new_receipt) if new_receipt.level() == ReceiptLevel::Final => {
+            return Ok(Ok(Some(new_receipt)));
         }
         Ok(_) => "a node sent a receipt that is not final".to_owned(),
     };

@@ -106,7 +106,7 @@ impl AddedUnitCards {
             let key = SignerKey::from_seed(name, SystemRandom.card_seed());
             let enrol = Enrol {
                 header: session.header(),
-                place: key_place(unit, slot),
+                place: key_owner(unit, slot),
                 key: key.verifier().clone(),
                 replaces: None,
                 reason: reason.clone(),
@@ -148,7 +148,7 @@ async fn addition_act(
         let log = lookup::fetch_leaves(session.output, session.live_connections()).await;
         let is_added = |leaf: &Leaf| matches!(leaf, Leaf::Roster(it) if it.amendment == amendment);
         let has_key = |slot| {
-            !lookup::current_keys(&session.election, &log, &key_place(unit, slot)).is_empty()
+            !lookup::current_keys(&session.election, &log, &key_owner(unit, slot)).is_empty()
         };
         let duplicate_id = Failure::usage(format!("`{}` is already on the roster", unit.id));
         return if SLOTS.into_iter().any(has_key) {
@@ -171,7 +171,7 @@ async fn addition_act(
     })))
 }
 
-fn key_place(unit: &Unit, slot: Slot) -> Place {
+fn key_owner(unit: &Unit, slot: Slot) -> Place {
     let unit = unit.id.clone();
     Place::Slot { unit, slot }
 }

@@ -21,7 +21,8 @@ pub(super) fn unit_label(roster: &Roster, unit: &Unit) -> String {
     let county = unit.county().and_then(|id| roster.county(id));
     let is_useful =
         |name: &str| !unit.name.contains(name) && pdf::unprintable_chars(name).is_empty();
-    match county.filter(|county| county.id.as_str() != WHOLE.0 && is_useful(&county.name)) {
+    let (placeholder_id, _) = WHOLE;
+    match county.filter(|county| county.id.as_str() != placeholder_id && is_useful(&county.name)) {
         Some(county) => format!("{}, {} ({})", unit.name, county.name, unit.id),
         None => format!("{} ({})", unit.name, unit.id),
     }
@@ -74,7 +75,7 @@ pub(super) fn unit_card(
         let fingerprint = Fingerprint::of(*election.genesis());
         let link = |pages: &str| chair::page_of(pages, key, fingerprint);
         card.qr_text = Some(link(&pages.first));
-        card.second_qr = pages.second_code("/report", link);
+        card.second_qr = pages.second_qr("/report", link);
         contacts.push(("page / página".to_owned(), chair::address_of(&pages.first)));
     }
     contacts.push(telephone_fact(election));

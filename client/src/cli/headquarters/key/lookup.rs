@@ -13,10 +13,10 @@ use crate::cli::shared::{Output, amendments};
 pub(in crate::cli::headquarters) fn current_keys(
     election: &Election,
     leaves: &[Leaf],
-    place: &Place,
+    owner: &Place,
 ) -> Vec<KeyReference> {
     let latest = election.latest();
-    let mut place_keys: Vec<KeyReference> = match place {
+    let mut owner_keys: Vec<KeyReference> = match owner {
         Place::Slot { unit, slot } => {
             let key = latest.chair_key(unit, *slot);
             key.iter().map(KeyReference::from).collect()
@@ -28,17 +28,17 @@ pub(in crate::cli::headquarters) fn current_keys(
     };
     for leaf in leaves {
         if let Leaf::Enrol(enrol) = leaf
-            && enrol.place == *place
+            && enrol.place == *owner
         {
             let new_key = KeyReference::from(&enrol.key);
-            place_keys.retain(|key| Some(key) != enrol.replaces.as_ref() && *key != new_key);
-            place_keys.push(new_key);
+            owner_keys.retain(|key| Some(key) != enrol.replaces.as_ref() && *key != new_key);
+            owner_keys.push(new_key);
         }
         if let Leaf::Revoke(revoke) = leaf {
-            place_keys.retain(|key| *key != revoke.key);
+            owner_keys.retain(|key| *key != revoke.key);
         }
     }
-    place_keys
+    owner_keys
 }
 
 /// The keys of the bundle, and those that these leaves enrol or replace.

@@ -97,7 +97,7 @@ struct NewKeyFiles {
 
 impl ReplaceKey {
     pub(crate) fn run(mut self: Box<Self>, output: Output) -> Outcome {
-        let place = self.place()?;
+        let owner = self.owner()?;
         // If a second signature is missing, the notes are written beside the new key.
         let stem = self.new_files.out.as_ref().or(self.verifier.as_ref());
         if let Some(stem) = stem.or(self.new_files.print_card.as_ref()) {
@@ -113,11 +113,11 @@ impl ReplaceKey {
             let advice = "choose another file; keys and notes are never overwritten";
             files::expect_absent(file, advice)?;
         }
-        on_network(self.replace(output, place))
+        on_network(self.replace(output, owner))
     }
 
     /// The place that gets a new key.
-    fn place(&self) -> Outcome<Place> {
+    fn owner(&self) -> Outcome<Place> {
         match (&self.unit, self.role) {
             (Some(unit), _) => Ok(Place::Slot {
                 unit: unit.clone(),
@@ -129,12 +129,12 @@ impl ReplaceKey {
         }
     }
 
-    async fn replace(self, output: Output, place: Place) -> Outcome {
+    async fn replace(self, output: Output, owner: Place) -> Outcome {
         let mut session = self.signers.open(output).await?;
-        let name = key_name(session.election.id(), &place, self.person.as_deref())?;
+        let name = key_name(session.election.id(), &owner, self.person.as_deref())?;
         let old_key = match &self.replaces {
             Some(file) => Some(KeyReference::from(&files::read_verifier(file)?)),
-            None => current_key(&session, &place, &name, self.stolen).await?,
+            None => current_key(&session, &owner, &name, self.stolen).await?,
         };
         let (new_key, verifier) = if let Some(file) = &self.verifier {
             (None, check_name(files::read_verifier(file)?, &name)?)
@@ -144,10 +144,10 @@ impl ReplaceKey {
             (Some(key), verifier)
         };
         let new_files = self.new_files;
-        let card = new_files.card(&session, &place, new_key.as_ref()).await?;
+        let card = new_files.card(&session, &owner, new_key.as_ref()).await?;
         let mut leaves = vec![Leaf::Enrol(Enrol {
             header: session.header(),
-            place: place.clone(),
+            place: owner.clone(),
             key: verifier.clone(),
             replaces: old_key.clone(),
             reason: self.why.reason.clone(),
@@ -170,7 +170,7 @@ impl ReplaceKey {
 
         let notes = sign(&mut session, &leaves, new_key.as_ref(), old_key.as_ref())?;
         let mut facts = Facts::default()
-            .with("place", place_text(&place))
+            .with("place", owner_text(&owner))
             .with("name", verifier.name().as_str())
             .with("id", verifier.id().to_string())
             .with("verifier", verifier.to_string())
@@ -191,14 +191,14 @@ impl NewKeyFiles {
     async fn card(
         &self,
         session: &SigningSession,
-        place: &Place,
+        owner: &Place,
         key: Option<&SignerKey>,
     ) -> Outcome<Option<Vec<u8>>> {
         let Some(key) = key.filter(|_| self.print_card.is_some()) else {
             return Ok(None);
         };
         let election = &session.election;
-        let card = match place {
+        let card = match owner {
             Place::Slot { unit, slot } => {
                 let name = match session.unit(unit).await {
                     Some(listed_unit) => {
@@ -311,8 +311,8 @@ fn save_half_signed(
     session.output.facts(SCHEMA, &headline, &facts)
 }
 
-fn place_text(place: &Place) -> String {
-    match place {
+fn owner_text(owner: &Place) -> String {
+    match owner {
         Place::Slot { unit, slot } => format!("slot {slot} of {unit}"),
         Place::Role(role) => format!("role {role}"),
     }
@@ -338,15 +338,15 @@ fn revocation(
 /// Finds the key to replace: the current key of this name in this place.
 async fn current_key(
     session: &SigningSession,
-    place: &Place,
+    owner: &Place,
     name: &KeyName,
     is_stolen: bool,
 ) -> Outcome<Option<KeyReference>> {
     let leaves = lookup::fetch_leaves(session.output, session.connections.as_ref()).await;
-    let place_keys = lookup::current_keys(&session.election, &leaves, place);
+    let owner_keys = lookup::current_keys(&session.election, &leaves, owner);
     let has_name = |key: &&KeyReference| key.name == *name;
-    let matching_keys: Vec<&KeyReference> = place_keys.iter().filter(has_name).collect();
-    match (matching_keys.as_slice(), place) {
+    let matching_keys: Vec<&KeyReference> = owner_keys.iter().filter(has_name).collect();
+    match (matching_keys.as_slice(), owner) {
         ([key], _) => {
             if let Some(predecessor) =
                 lookup::trusted_predecessor(&leaves, key).filter(|_| is_stolen)
@@ -364,7 +364,7 @@ async fn current_key(
             Ok(None)
         }
         ([], Place::Role(role)) => {
-            let names: Vec<&str> = place_keys.iter().map(|key| key.name.as_str()).collect();
+            let names: Vec<&str> = owner_keys.iter().map(|key| key.name.as_str()).collect();
             Err(
                 Failure::usage(format!("`{name}` is not a key of role {role}"))
                     .why(format!("the role's keys are {}", names.join(", ")))
@@ -383,8 +383,8 @@ async fn current_key(
 }
 
 /// The name of a place's key. `person` may be a name at headquarters or the whole name of the key.
-fn key_name(election: &ElectionId, place: &Place, person: Option<&str>) -> Outcome<KeyName> {
-    let name = match (place, person) {
+fn key_name(election: &ElectionId, owner: &Place, person: Option<&str>) -> Outcome<KeyName> {
+    let name = match (owner, person) {
         (Place::Slot { unit, slot }, _) => format!("{election}/{unit}/{slot}"),
         (Place::Role(_), Some(full_name)) if full_name.starts_with(&format!("{election}/")) => {
             full_name.to_owned()

@@ -81,12 +81,12 @@ impl Poller {
         uploader: &Uploader,
     ) -> Result<(), PollError> {
         let uid_validity = mailbox.validity();
-        let mut numbers = mailbox.untaken().await?;
-        numbers.retain(|number| !self.unmarked.contains(&(uid_validity, *number)));
-        numbers.sort_by_key(|number| self.failure_counts.get(&(uid_validity, *number)).copied());
-        for number in numbers {
-            let key = (uid_validity, number);
-            let bytes = match mailbox.message(number).await {
+        let mut pending_uids = mailbox.untaken().await?;
+        pending_uids.retain(|uid| !self.unmarked.contains(&(uid_validity, *uid)));
+        pending_uids.sort_by_key(|uid| self.failure_counts.get(&(uid_validity, *uid)).copied());
+        for uid in pending_uids {
+            let key = (uid_validity, uid);
+            let bytes = match mailbox.message(uid).await {
                 Ok(Some(bytes)) => bytes,
                 Ok(None) => continue,
                 Err(error) => {
@@ -101,11 +101,12 @@ impl Poller {
             self.counts.messages = self.counts.messages.saturating_add(1);
             let photographs = u64::try_from(photographs).unwrap_or(u64::MAX);
             self.counts.photographs = self.counts.photographs.saturating_add(photographs);
-            if let Err(error) = mailbox.mark(number).await {
+            if let Err(error) = mailbox.mark(uid).await {
                 self.record_unmarked(key, error)?;
             }
         }
-        Ok(uploader.send_act(Act::Stay).await?)
+        let keep_alive = Act::Stay;
+        Ok(uploader.send_act(keep_alive).await?)
     }
 
     /// Records that headquarters has a message that the server has not marked. A server that cannot mark messages can
@@ -144,8 +145,8 @@ impl Poller {
         if *attempts < MAX_ATTEMPTS {
             return Ok(());
         }
-        let (uid_validity, number) = key;
-        let name = format!("message {number} of mailbox state {uid_validity}");
+        let (uid_validity, uid) = key;
+        let name = format!("message {uid} of mailbox state {uid_validity}");
         uploader
             .send_act(Act::Mail(undelivered_item(&name, error)))
             .await?;

@@ -15,7 +15,7 @@ struct Script {
     said: Vec<String>,
 }
 
-impl Questions for Script {
+impl Prompter for Script {
     fn number(&mut self, question: &str, before: Option<i64>) -> Outcome<i64> {
         self.asked.push(question.to_owned());
         let scripted = self
