@@ -118,11 +118,11 @@ impl RowLabels<'_> {
 
     /// The cell of a row such as `Ballots Cast`, which has its figure in the candidates' column.
     fn ballots_cell(&self, headings: &Headings, heading: &Heading, name: &str) -> Option<Cell> {
-        let is_possible = self.layout.has_one_column
+        let may_be_ballots = self.layout.has_one_column
             && self.column.is_empty()
             && matches!(heading, Heading::Column(_) | Heading::Figure);
         match headings.find(name) {
-            Some(Heading::Cell(cell)) if is_possible => Some(cell.clone()),
+            Some(Heading::Cell(cell)) if may_be_ballots => Some(cell.clone()),
             _ => None,
         }
     }

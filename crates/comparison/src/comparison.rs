@@ -111,20 +111,20 @@ impl<'a> DifferingUnit<'a> {
         sheet: &Worksheet,
         stated_cells: &BTreeMap<Cell, u64>,
     ) -> Result<Option<Self>, TotalsError> {
-        let differences = stated_cells.iter().filter_map(|(cell, &other)| {
-            let head = *sheet.get(cell)?;
-            (head != other).then(|| Difference {
+        let differences = stated_cells.iter().filter_map(|(cell, &claimed_figure)| {
+            let published_figure = *sheet.get(cell)?;
+            (published_figure != claimed_figure).then(|| Difference {
                 cell: cell.clone(),
-                head,
-                other,
+                head: published_figure,
+                other: claimed_figure,
             })
         });
         let mut cells: Vec<Difference> = differences.collect();
         if cells.is_empty() {
             return Ok(None);
         }
-        let result = published.rules.form().result();
-        let is_ranking_cell = |cell: &Cell| result.columns().any(|it| it == cell.column);
+        let result_columns = published.rules.form().result();
+        let is_ranking_cell = |cell: &Cell| result_columns.columns().any(|it| it == cell.column);
         cells.sort_by_key(|it| Reverse((is_ranking_cell(&it.cell), difference_size(it))));
         let claimed = cells.iter().map(|it| (it.cell.clone(), it.other));
         let effect = Effect::new(published, unit, sheet, sheet.clone().with(claimed))?;

@@ -85,9 +85,15 @@ impl Counts {
     }
 
     /// The figures of one contest of `rules`, as cells of that part. The room's numbers are compared once: with the first
-    /// contest of a unit that has figures, or else with the first on its sheet. `is_sole` gives them to this contest.
+    /// contest of a unit that has figures, or else with the first on its sheet. `is_only_contest` gives them to this contest.
     #[must_use]
-    pub fn part(&self, rules: &Rules, roster: &Roster, contest: &Rules, is_sole: bool) -> Self {
+    pub fn part(
+        &self,
+        rules: &Rules,
+        roster: &Roster,
+        contest: &Rules,
+        is_only_contest: bool,
+    ) -> Self {
         let cell_pairs = contest.cells().map(|it| (contest.whole_cell(&it), it));
         let cell_pairs: Vec<(Cell, Cell)> = cell_pairs.collect();
         let units = self.units.iter().filter_map(|(id, cells)| {
@@ -103,9 +109,10 @@ impl Counts {
                 let first = first.or_else(|| contests.clone().next());
                 first.is_some_and(is_this_contest)
             };
-            let figures = cell_pairs.iter().filter_map(|(whole, cell)| {
-                let figure = *cells.get(whole)?;
-                (whole.group.is_some() || is_sole || is_first()).then(|| (cell.clone(), figure))
+            let figures = cell_pairs.iter().filter_map(|(report_cell, cell)| {
+                let figure = *cells.get(report_cell)?;
+                (report_cell.group.is_some() || is_only_contest || is_first())
+                    .then(|| (cell.clone(), figure))
             });
             let figures: BTreeMap<Cell, u64> = figures.collect();
             Some((id.clone(), figures))
@@ -153,8 +160,8 @@ impl<'a> CountsReader<'a> {
     /// Refuses the cell of a contest that the unit does not have.
     fn check_on_sheet(&self, unit: &UnitId, cell: Cell) -> Result<Cell, CellError> {
         if let Some(rules) = &self.layout.headings.contest_rules
-            && let (Some(unit), Some(row)) = (self.roster.unit(unit), &cell.group)
-            && rules.of_unit(unit).row_name(row).is_none()
+            && let (Some(unit), Some(group)) = (self.roster.unit(unit), &cell.group)
+            && rules.of_unit(unit).row_name(group).is_none()
         {
             let why = "figures of a contest that is not on the precinct's sheet";
             return Err(CellError::new(why.to_owned()));
@@ -167,16 +174,17 @@ impl<'a> CountsReader<'a> {
     }
 
     /// Whether a cell has a number of the room or of a contest, and not of a candidate.
-    fn is_room_figure(&self, cell: &Cell) -> bool {
-        let whole = self.layout.headings.contest_rules.as_ref();
-        let is_of_contest = |row: &GroupId| whole.is_some_and(|rules| rules.group(row).is_none());
+    fn is_shared_figure(&self, cell: &Cell) -> bool {
+        let contest_rules = self.layout.headings.contest_rules.as_ref();
+        let is_of_contest =
+            |group: &GroupId| contest_rules.is_some_and(|rules| rules.group(group).is_none());
         cell.group.as_ref().is_none_or(is_of_contest)
     }
 
     /// The shared numbers that the table splits by way of voting. It may split the ballots and repeat the registered
     /// voters, and two parts may be equal by chance. So most units decide.
-    fn split_room_columns(&self) -> BTreeSet<ColumnId> {
-        let mut balances: BTreeMap<ColumnId, i64> = BTreeMap::new();
+    fn shared_columns_by_mode(&self) -> BTreeSet<ColumnId> {
+        let mut split_margins: BTreeMap<ColumnId, i64> = BTreeMap::new();
         for (cell, occurrences) in self.units.values().flatten() {
             let Some((first, later)) = occurrences.split_first() else {
                 continue;
@@ -187,17 +195,17 @@ impl<'a> CountsReader<'a> {
                 };
                 later.iter().any(differs)
             };
-            if self.is_room_figure(cell) && self.layout.splits.modes.iter().any(has_parts) {
-                let balance = balances.entry(cell.column).or_default();
+            if self.is_shared_figure(cell) && self.layout.splits.modes.iter().any(has_parts) {
+                let margin = split_margins.entry(cell.column).or_default();
                 if later.iter().any(|it| it.figure != first.figure) {
-                    *balance += 1;
+                    *margin += 1;
                 } else if first.figure > 0 {
-                    *balance -= 1;
+                    *margin -= 1;
                 }
             }
         }
-        balances.retain(|_, balance| *balance > 0);
-        balances.into_keys().collect()
+        split_margins.retain(|_, margin| *margin > 0);
+        split_margins.into_keys().collect()
     }
 
     /// The ways of voting that at least half of the candidates' figures have, each with its column.
@@ -205,7 +213,7 @@ impl<'a> CountsReader<'a> {
         let mut counts: BTreeMap<VotingMode, usize> = BTreeMap::new();
         let mut total = 0;
         let cells = self.units.values().flatten();
-        for (_, occurrences) in cells.filter(|(cell, _)| !self.is_room_figure(cell)) {
+        for (_, occurrences) in cells.filter(|(cell, _)| !self.is_shared_figure(cell)) {
             total += 1;
             for mode in self.modes_in(occurrences) {
                 *counts.entry(mode).or_default() += 1;
@@ -232,7 +240,7 @@ impl<'a> CountsReader<'a> {
             cells.retain(|cell, occurrences| {
                 let present_modes = self.modes_in(occurrences);
                 let mut missing_modes = usual_modes.difference(&present_modes).filter(|(column, _)| !present_modes.contains(&(*column, None)));
-                let Some((_, Some(name))) = missing_modes.next().filter(|_| !self.is_room_figure(cell)) else {
+                let Some((_, Some(name))) = missing_modes.next().filter(|_| !self.is_shared_figure(cell)) else {
                     return true;
                 };
                 let why = format!(
@@ -252,10 +260,10 @@ impl<'a> CountsReader<'a> {
         &self,
         (row, index): (Row<'_>, usize),
         occurrences: &[Occurrence<'_>],
-        is_room_figure: bool,
+        is_shared_figure: bool,
     ) -> bool {
         let splits = &self.layout.splits;
-        let columns = if is_room_figure {
+        let columns = if is_shared_figure {
             splits.modes.clone()
         } else {
             splits.columns()
@@ -274,7 +282,7 @@ impl<'a> CountsReader<'a> {
             let mut labels = splits.unclear.iter().chain(&self.layout.group_column);
             is_no_figure(text)
                 && (text.is_empty() || it.index == index)
-                && (is_room_figure || labels.all(|&label| it.row.cell(label) == row.cell(label)))
+                && (is_shared_figure || labels.all(|&label| it.row.cell(label) == row.cell(label)))
         };
         let is_total = own_parts.iter().all(Option::is_none)
             && occurrences.iter().all(|it| parts(it.row) != own_parts);
@@ -286,7 +294,7 @@ impl<'a> CountsReader<'a> {
         &mut self,
         unit: &UnitId,
         cells: BTreeMap<Cell, Vec<Occurrence<'a>>>,
-        split_room_columns: &BTreeSet<ColumnId>,
+        shared_columns_by_mode: &BTreeSet<ColumnId>,
     ) -> BTreeMap<Cell, u64> {
         let layout = self.layout;
         let (split_columns, mut figures) = (layout.splits.columns(), BTreeMap::new());
@@ -299,9 +307,9 @@ impl<'a> CountsReader<'a> {
                     .leave_out(line_numbers(&occurrences), why.to_owned());
                 continue;
             }
-            let is_room_figure = self.is_room_figure(&cell);
+            let is_shared_figure = self.is_shared_figure(&cell);
             let gaps = self.gaps.remove(&(unit.clone(), cell.clone()));
-            let is_missing = |gap: &_| self.is_missing_part(*gap, &occurrences, is_room_figure);
+            let is_missing = |gap: &_| self.is_missing_part(*gap, &occurrences, is_shared_figure);
             if let Some((row, _)) = gaps.into_iter().flatten().find(is_missing) {
                 let why = "a part of this figure is hidden or cannot be read, so the figure is not compared; write every \
                            part as a number, also 0";
@@ -312,16 +320,18 @@ impl<'a> CountsReader<'a> {
                 continue;
             }
             // A party beside a shared number is that of the row's candidate, or has its own primary.
-            let columns: &[usize] =
-                match (is_room_figure, split_room_columns.contains(&cell.column)) {
-                    (false, _) => &split_columns,
-                    (true, true) => &layout.splits.modes,
-                    (true, false) => &[],
-                };
+            let columns: &[usize] = match (
+                is_shared_figure,
+                shared_columns_by_mode.contains(&cell.column),
+            ) {
+                (false, _) => &split_columns,
+                (true, true) => &layout.splits.modes,
+                (true, false) => &[],
+            };
             let resolver = FigureResolver {
                 layout,
                 unit,
-                may_repeat: is_room_figure && layout.has_several_rows_for_unit(),
+                may_repeat: is_shared_figure && layout.has_several_rows_for_unit(),
                 remarks: &mut self.remarks,
             };
             if let Some(figure) = resolver.figure(&occurrences, columns) {
@@ -333,10 +343,10 @@ impl<'a> CountsReader<'a> {
 
     fn finish(mut self) -> (Counts, Vec<AddedRows>) {
         self.drop_partial_figures();
-        let split_room_columns = self.split_room_columns();
+        let shared_columns_by_mode = self.shared_columns_by_mode();
         let mut units = BTreeMap::new();
         for (unit, cells) in std::mem::take(&mut self.units) {
-            let figures = self.resolve_figures(&unit, cells, &split_room_columns);
+            let figures = self.resolve_figures(&unit, cells, &shared_columns_by_mode);
             if !figures.is_empty() {
                 units.insert(unit, figures);
             }

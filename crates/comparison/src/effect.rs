@@ -76,9 +76,9 @@ impl Effect {
                 shifts.push((group, Shift::Loss(decrease)));
             }
         }
-        let result = published.rules.form().result();
-        let claimed_sum = sheet.total(result).saturating_add(undecided);
-        let sums = (current.total(result), claimed_sum);
+        let result_columns = published.rules.form().result();
+        let claimed_sum = sheet.total(result_columns).saturating_add(undecided);
+        let sums = (current.total(result_columns), claimed_sum);
         Ok(Self {
             delegate_sums: (published.rules.award().is_some() && sums.0 != sums.1).then_some(sums),
             shifts,
@@ -98,8 +98,8 @@ fn apply_award(
     current: &Worksheet,
     claimed: Worksheet,
 ) -> (Worksheet, u64) {
-    let result = rules.form().result();
-    let Some(column) = rules.award().and_then(|_| result.columns().next()) else {
+    let result_columns = rules.form().result();
+    let Some(column) = rules.award().and_then(|_| result_columns.columns().next()) else {
         return (claimed, 0);
     };
     let award = |sheet: &Worksheet| {
@@ -115,7 +115,7 @@ fn apply_award(
         rule_award != award(current)
     } else {
         stated_cells.iter().all(|it| rule_award.0.contains(it))
-            && claimed.total(result) != current.total(result)
+            && claimed.total(result_columns) != current.total(result_columns)
     };
     if follows_rules {
         (claimed.with(rule_award.0), rule_award.1)

@@ -186,12 +186,16 @@ impl Headings {
         let cells = rules.cells();
         headings
             .add(cells.map(|cell| (heading_key(&cell_name(rules, &cell)), Heading::Cell(cell))));
-        let room = form.room().iter();
-        let room = room.map(|it| (it, Heading::Cell(Cell::total(it.id))));
+        let shared_headings = form.room().iter();
+        let shared_headings = shared_headings.map(|it| (it, Heading::Cell(Cell::total(it.id))));
         let columns = form.columns().iter().map(|it| (it, Heading::Column(it.id)));
-        headings.add(room.chain(columns).flat_map(|(column, heading)| {
-            column_keys(column).map(move |key| (key, heading.clone()))
-        }));
+        headings.add(
+            shared_headings
+                .chain(columns)
+                .flat_map(|(column, heading)| {
+                    column_keys(column).map(move |key| (key, heading.clone()))
+                }),
+        );
         let groups = || rules.groups().iter();
         headings.add(
             groups().flat_map(|group| group_headings(rules, group, &heading_key(&group.name))),

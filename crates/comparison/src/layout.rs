@@ -67,16 +67,20 @@ impl<'a> Layout<'a> {
         let export = EXPORT_LAYOUTS
             .iter()
             .find(|(own_headings, _)| own_headings.iter().all(has_heading));
-        let known = export.iter().flat_map(|(_, defaults)| defaults);
-        let known = known.filter_map(|choice| Choice::among(PLACE_KINDS, choice).ok());
-        let chosen: Vec<Choice> = known.chain(choices.places.iter().cloned()).collect();
-        let precinct_columns = guess_places(table, headings, &chosen)?;
-        if precinct_columns.place(precinct_columns.key()).is_none() {
+        let export_choices = export.iter().flat_map(|(_, defaults)| defaults);
+        let export_choices =
+            export_choices.filter_map(|choice| Choice::among(PLACE_KINDS, choice).ok());
+        let chosen: Vec<Choice> = export_choices
+            .chain(choices.places.iter().cloned())
+            .collect();
+        let precinct_columns = guess_precinct_columns(table, headings, &chosen)?;
+        let key_column = precinct_columns.place(precinct_columns.key());
+        if key_column.is_none() {
             return Err("no column names the precincts; give `--column name=HEADER` or `--column id=HEADER`".to_owned());
         }
-        let named = known_columns(table, headings, &precinct_columns);
+        let column_headings = known_columns(table, headings, &precinct_columns);
         let index_of = |heading_kind: Heading| {
-            let column = named.iter().find(|(_, it)| **it == heading_kind);
+            let column = column_headings.iter().find(|(_, it)| **it == heading_kind);
             column.map(|(index, _)| *index)
         };
         let mut layout = Self {
@@ -95,9 +99,11 @@ impl<'a> Layout<'a> {
             is_export: export.is_some(),
             labels: labels(table),
         };
-        let figures = named.iter().filter(|(_, it)| layout.can_name_cell(it));
+        let figures = column_headings
+            .iter()
+            .filter(|(_, it)| layout.can_name_cell(it));
         layout.figures = figures.copied().collect();
-        layout.check_figures(rules, &named)?;
+        layout.check_figures(rules, &column_headings)?;
         layout.find_other_columns();
         Ok(layout)
     }
@@ -120,16 +126,17 @@ impl<'a> Layout<'a> {
 
     /// The indexes of the columns that have values and no known meaning.
     fn other_columns(&self) -> Vec<usize> {
-        let names = [
+        let label_columns = [
             self.group_column,
             self.round_column,
             self.contest_column,
             self.district_column,
         ];
-        let mut read: BTreeSet<usize> = names.into_iter().flatten().collect();
-        read.extend(self.figures.iter().map(|(index, _)| *index));
-        read.extend(self.splits.columns());
-        let is_read = |index: usize| self.precinct_columns.uses(index) || read.contains(&index);
+        let mut read_indexes: BTreeSet<usize> = label_columns.into_iter().flatten().collect();
+        read_indexes.extend(self.figures.iter().map(|(index, _)| *index));
+        read_indexes.extend(self.splits.columns());
+        let is_read =
+            |index: usize| self.precinct_columns.uses(index) || read_indexes.contains(&index);
         let has_values = |index: usize| self.table.rows().any(|row| !row.cell(index).is_empty());
         let unread = (0..self.table.header().len()).filter(|index| !is_read(*index));
         unread.filter(|index| has_values(*index)).collect()
@@ -137,8 +144,8 @@ impl<'a> Layout<'a> {
 
     /// Whether a unit is expected to have several rows, which then repeat the numbers of the room or of a contest.
     pub(super) fn has_several_rows_for_unit(&self) -> bool {
-        let names = [self.group_column, self.round_column, self.contest_column];
-        names.iter().any(Option::is_some) || !self.splits.modes.is_empty()
+        let label_columns = [self.group_column, self.round_column, self.contest_column];
+        label_columns.iter().any(Option::is_some) || !self.splits.modes.is_empty()
     }
 
     /// Whether rows supply what this heading lacks to name a cell.
@@ -153,15 +160,21 @@ impl<'a> Layout<'a> {
         }
     }
 
-    fn check_figures(&self, rules: &Rules, named: &[(usize, &Heading)]) -> Result<(), String> {
+    fn check_figures(
+        &self,
+        rules: &Rules,
+        column_headings: &[(usize, &Heading)],
+    ) -> Result<(), String> {
         let lacks_column = |heading: &Heading| {
             let has_group = matches!(heading, Heading::Group(_))
                 || *heading == Heading::Figure && self.group_column.is_some();
             has_group && !self.can_name_cell(heading)
         };
-        let is_room = |it: &Heading| matches!(it, Heading::Cell(cell) if cell.group.is_none());
-        let has_only_room = self.figures.iter().all(|(_, it)| is_room(it));
-        if has_only_room && let Some((index, _)) = named.iter().find(|(_, it)| lacks_column(it)) {
+        let is_shared = |it: &Heading| matches!(it, Heading::Cell(cell) if cell.group.is_none());
+        let has_only_shared = self.figures.iter().all(|(_, it)| is_shared(it));
+        if has_only_shared
+            && let Some((index, _)) = column_headings.iter().find(|(_, it)| lacks_column(it))
+        {
             let label = self.label(*index);
             return Err(format!(
                 "`{label}` does not say which column of the sheet it has; {}",
@@ -209,14 +222,18 @@ fn known_columns<'a>(
     headings: &'a Headings,
     precinct_columns: &Columns,
 ) -> Vec<(usize, &'a Heading)> {
-    let named = table.header().iter().enumerate();
-    let named = named.filter(|(index, _)| !precinct_columns.uses(*index));
-    let mut meanings = named.clone().filter_map(|(_, name)| headings.find(name));
+    let column_headings = table.header().iter().enumerate();
+    let column_headings = column_headings.filter(|(index, _)| !precinct_columns.uses(*index));
+    let mut meanings = column_headings
+        .clone()
+        .filter_map(|(_, name)| headings.find(name));
     let has_contests = meanings.any(|it| *it == Heading::ContestNames);
     // If each row names its contest, a heading that several contests have is clear.
-    let of_row = |name: &str| headings.find_in_any_contest(name).filter(|_| has_contests);
-    named
-        .filter_map(|(index, name)| Some((index, headings.find(name).or_else(|| of_row(name))?)))
+    let in_any_contest = |name: &str| headings.find_in_any_contest(name).filter(|_| has_contests);
+    column_headings
+        .filter_map(|(index, name)| {
+            Some((index, headings.find(name).or_else(|| in_any_contest(name))?))
+        })
         .collect()
 }
 
@@ -239,7 +256,11 @@ fn labels(table: &Table) -> Vec<String> {
 }
 
 /// Guesses the columns that name a precinct. A candidate's column is none of them, even if she is called `Ward` or `No`.
-fn guess_places(table: &Table, headings: &Headings, chosen: &[Choice]) -> Result<Columns, String> {
+fn guess_precinct_columns(
+    table: &Table,
+    headings: &Headings,
+    chosen: &[Choice],
+) -> Result<Columns, String> {
     let guess = Columns::among(PLACE_KINDS, table, chosen)?;
     let has_figures = |index: &usize| {
         table.header().get(*index).is_some_and(|name| {

@@ -269,17 +269,17 @@ impl<'a> PartListing<'a> {
         if comparison.units == 0 {
             return vec!["Nothing was compared: none of your precincts is published.".to_owned()];
         }
-        let figures = |cells: usize, units: usize| {
+        let figures_text = |cells: usize, units: usize| {
             let (cells, units) = (counted(cells, "figure"), counted(units, "precinct"));
             format!("{cells} in {units}")
         };
-        let compared = figures(comparison.cells, comparison.units);
+        let compared = figures_text(comparison.cells, comparison.units);
         let compared_line = format!("Compared: {compared}, found by `{key_columns}`.");
         if differing.is_empty() {
             return vec![compared_line, "None of them differs.".to_owned()];
         }
         let differing_cells = differing.iter().map(|it| it.cells.len()).sum();
-        let different = figures(differing_cells, differing.len());
+        let different = figures_text(differing_cells, differing.len());
         let top_remark = (self.listed_units.len() < differing.len())
             .then(|| format!("; --top lists {}", self.listed_units.len()));
         let [published, claimed] = self.comparison.headlines(self.published);

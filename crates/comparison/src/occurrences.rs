@@ -168,8 +168,9 @@ impl FigureResolver<'_> {
         let differs = |index: &usize| words(one.cell(*index)) != words(other.cell(*index));
         let remarks = |row: Row<'_>, index: usize| words(&split_remarks(row.cell(index)).1);
         let unclear = self.layout.splits.unclear.iter().copied().find(differs);
-        let names = self.layout.group_column;
-        unclear.or_else(|| names.filter(|index| remarks(one, *index) != remarks(other, *index)))
+        let name_column = self.layout.group_column;
+        unclear
+            .or_else(|| name_column.filter(|index| remarks(one, *index) != remarks(other, *index)))
     }
 
     /// A column by which rows of one cell may be about two offices, or two people with one last name.
@@ -181,11 +182,11 @@ impl FigureResolver<'_> {
             let mut values = later.iter().map(|it| it.row.cell(index));
             values.any(|value| value != first_value && !is_equal(first_value, value))
         };
-        let offices = layout.office_column.filter(|index| {
+        let office_column = layout.office_column.filter(|index| {
             layout.contest_column.is_none() && differs(*index, str::eq_ignore_ascii_case)
         });
-        let names = layout.group_column.filter(|_| !self.may_repeat);
-        offices.or_else(|| names.filter(|index| differs(*index, is_same_name)))
+        let name_column = layout.group_column.filter(|_| !self.may_repeat);
+        office_column.or_else(|| name_column.filter(|index| differs(*index, is_same_name)))
     }
 
     fn leave_out_unclear(&mut self, occurrences: &[Occurrence<'_>], column: usize) {

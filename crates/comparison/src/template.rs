@@ -32,9 +32,9 @@ fn write_csv(rules: &Rules, roster: &Roster, cells: &[Cell]) -> Result<Vec<u8>, 
             as_name("County", area_name(roster, rules, unit)),
             as_name("Precinct", &unit.name),
         ];
-        let sheet = rules.of_unit(unit);
+        let unit_rules = rules.of_unit(unit);
         let figures = cells.iter().map(|cell| match &cell.group {
-            Some(row) if sheet.row_name(row).is_none() => "n/a".to_owned(),
+            Some(group) if unit_rules.row_name(group).is_none() => "n/a".to_owned(),
             Some(_) | None => String::new(),
         });
         table.write_record(labels.into_iter().chain(figures))?;

@@ -101,13 +101,13 @@ impl Chairs<'_> {
             let (end_turn, next_turn) = oneshot::channel();
             let turn = turns.insert(step.unit, next_turn);
             async move {
-                let mut last = match turn {
+                let mut last_report = match turn {
                     Some(turn) => turn.await.ok()?,
                     None => None,
                 };
-                let played = self.play_step(step, &mut last, pace).await;
+                let played = self.play_step(step, &mut last_report, pace).await;
                 if played.is_ok() {
-                    let _ = end_turn.send(last);
+                    let _ = end_turn.send(last_report);
                 }
                 played.transpose()
             }
@@ -120,12 +120,12 @@ impl Chairs<'_> {
     async fn play_step<'p>(
         &self,
         step: Step<'p>,
-        last: &mut LastReport,
+        last_report: &mut LastReport,
         pace: &Pace,
     ) -> Result<Option<PlayedStep<'p>>, Error> {
-        let note = self.saved_note(step, *last)?;
+        let note = self.saved_note(step, *last_report)?;
         if let (Action::Report(_), Some((_, note))) = (step.action, &note) {
-            *last = Some((next_seq(*last), leaf_hash(note.bytes())));
+            *last_report = Some((next_seq(*last_report), leaf_hash(note.bytes())));
         }
         if pace.finished.contains(&step.number) {
             return Ok(None);
@@ -147,7 +147,7 @@ impl Chairs<'_> {
     fn saved_note(
         &self,
         step: Step<'_>,
-        last: LastReport,
+        last_report: LastReport,
     ) -> Result<Option<(EntryName, SignedNote)>, Error> {
         let mut id_source = id_source(self.seed, step);
         let header = chair::header(self.client.election(), &mut id_source, self.clock.unix());
@@ -155,14 +155,15 @@ impl Chairs<'_> {
         if let Some(saved) = self.outbox.note(&name)? {
             return Ok(Some((name, SignedNote::parse(&saved)?)));
         }
-        let Some(leaf) = leaf_of(step, header, last, self.album.evidence(step.unit)?) else {
+        let Some(leaf) = leaf_of(step, header, last_report, self.album.evidence(step.unit)?) else {
             return Ok(None);
         };
         let keys = self.keys_of(step.unit)?;
+        let (chair_key, secretary_key) = (&keys.a, &keys.s);
         let key = if matches!(step.action, Action::SecondEntry(_)) {
-            &keys.s
+            secretary_key
         } else {
-            &keys.a
+            chair_key
         };
         let note = chair::sign(&leaf, &[key])?;
         self.outbox.keep(&name, note.bytes())?;
@@ -200,8 +201,8 @@ impl Chairs<'_> {
                 return Ok(Answer::Done);
             }
         };
-        let (now, key) = (self.clock.unix(), &self.keys_of(step.unit)?.a);
-        let signed = request(self.client.election(), step.unit, wish, now, key)?;
+        let (now, chair_key) = (self.clock.unix(), &self.keys_of(step.unit)?.a);
+        let signed = request(self.client.election(), step.unit, wish, now, chair_key)?;
         let attempt = async || {
             self.desks.ask(None, &signed).await?;
             for picture in &pictures {

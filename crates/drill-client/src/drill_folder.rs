@@ -102,11 +102,11 @@ impl Drill {
             let Some(Photograph { degrees, .. }) = unit_plan.photograph else {
                 continue;
             };
-            let (unit, paper) = (&unit_plan.unit, &unit_plan.paper);
+            let (unit, true_sheet) = (&unit_plan.unit, &unit_plan.paper);
             let pages = photograph(
                 election,
                 Some(unit),
-                paper,
+                true_sheet,
                 unit_plan.blotted_cell(),
                 degrees,
             );

@@ -49,7 +49,7 @@ impl ScoreInputs {
         let checks = records.rules.parts().map(|part| {
             let contest = part.contest().map(|contest| contest.id);
             let mut files = self.exports.iter();
-            let file = files.find(|(head, _)| ContestId::parse(&head.contest) == contest);
+            let file = files.find(|(header, _)| ContestId::parse(&header.contest) == contest);
             TotalsCheck::for_contest(records, contest, file.map_or(&[], |(_, csv)| csv))
         });
         checks.reduce(TotalsCheck::merge)

@@ -60,7 +60,7 @@ impl Handouts<'_> {
         let blocks = [self.timetable(), self.answers()].concat();
         drill.write_pdf(LEADER_PDF, &document(FOOTER, blocks))?;
         let units = drill.saved.plan.units.iter();
-        let calls = units.filter_map(|entry| Some((entry.player.as_ref()?, entry)));
+        let calls = units.filter_map(|unit_plan| Some((unit_plan.player.as_ref()?, unit_plan)));
         let mut calls: Vec<_> = calls.collect();
         if calls.is_empty() {
             return Ok(());
@@ -68,7 +68,7 @@ impl Handouts<'_> {
         calls.sort_by_key(|(player, _)| *player);
         let pages = calls
             .iter()
-            .flat_map(|(player, entry)| self.callers_page(player, entry));
+            .flat_map(|(player, unit_plan)| self.callers_page(player, unit_plan));
         drill.write_pdf(CALLERS_PDF, &document(FOOTER, pages.collect()))?;
         let list = chairs_list(&calls).map_err(unwritable(&drill.folder.join(CHAIRS_LIST)))?;
         drill.write(CHAIRS_LIST, &list)
@@ -113,7 +113,9 @@ impl Handouts<'_> {
         ]);
         let mistake_rows = Mistake::ALL.into_iter().filter_map(|kind| {
             let units = plan.units.iter();
-            let planted = units.filter(|entry| entry.mistake == Some(kind)).count();
+            let planted = units
+                .filter(|unit_plan| unit_plan.mistake == Some(kind))
+                .count();
             let (task, remedy) = (words::task_label(Task::Planted(kind)), words::remedy(kind));
             (planted > 0).then(|| [task.to_owned(), planted.to_string(), remedy.to_owned()])
         });
@@ -138,12 +140,12 @@ impl Handouts<'_> {
     }
 
     fn answers(&self) -> Vec<Block> {
-        let rows = self.drill.saved.plan.units.iter().filter_map(|entry| {
-            let mistake = words::task_label(Task::Planted(entry.mistake?)).to_owned();
+        let rows = self.drill.saved.plan.units.iter().filter_map(|unit_plan| {
+            let mistake = words::task_label(Task::Planted(unit_plan.mistake?)).to_owned();
             Some([
-                format_clock(Duration::from_millis(entry.at_ms)),
-                unit_label(self.roster, &entry.unit),
-                entry.unit.id.to_string(),
+                format_clock(Duration::from_millis(unit_plan.at_ms)),
+                unit_label(self.roster, &unit_plan.unit),
+                unit_plan.unit.id.to_string(),
                 mistake,
             ])
         });
@@ -156,9 +158,9 @@ impl Handouts<'_> {
         vec![Block::Title("The answers".to_owned()), table]
     }
 
-    fn callers_page(&self, player: &Player, entry: &UnitPlan) -> Vec<Block> {
-        let time = format_clock(Duration::from_millis(entry.at_ms));
-        let scenario = match entry.channel {
+    fn callers_page(&self, player: &Player, unit_plan: &UnitPlan) -> Vec<Block> {
+        let time = format_clock(Duration::from_millis(unit_plan.at_ms));
+        let scenario = match unit_plan.channel {
             Channel::Call => {
                 format!("At {time} from the start, the drill asks headquarters to call you.")
             }
@@ -172,10 +174,10 @@ impl Handouts<'_> {
                 "At {time} from the start, the drill sends a wrong report for you. Headquarters may call you about it."
             ),
         };
-        let codes = self.codes.get(&entry.unit.id).into_iter().flatten();
+        let codes = self.codes.get(&unit_plan.unit.id).into_iter().flatten();
         let mut blocks = vec![
-            Block::Title(unit_label(self.roster, &entry.unit)),
-            Block::Paragraph(format!("For {}, {}. You are the chair of this precinct ({}). {scenario}", player.name, player.phone, entry.unit.id)),
+            Block::Title(unit_label(self.roster, &unit_plan.unit)),
+            Block::Paragraph(format!("For {}, {}. You are the chair of this precinct ({}). {scenario}", player.name, player.phone, unit_plan.unit.id)),
             Block::Paragraph(
                 "Wait for the call, and ask which precinct it is about. Agree to the word that the operator says. Read the first \
                  unused telephone code and the figures. If a second operator calls, read her the same."
@@ -186,33 +188,36 @@ impl Handouts<'_> {
             let code = pdf::split_in_threes(&code.to_string());
             Block::Heading(format!("Telephone code {number}: {code}"))
         }));
-        blocks.extend(figure_blocks(self.rules.of_unit(&entry.unit), &entry.paper));
+        blocks.extend(figure_blocks(
+            self.rules.of_unit(&unit_plan.unit),
+            &unit_plan.paper,
+        ));
         blocks
     }
 }
 
 /// A unit's figures in the order of the paper.
-fn figure_blocks(rules: &Rules, paper: &Worksheet) -> Vec<Block> {
+fn figure_blocks(rules: &Rules, sheet: &Worksheet) -> Vec<Block> {
     let line = |column: &caucus::Column, row: Option<&GroupId>| {
-        Block::Paragraph(format!("{}: {}", column.name, paper.number(column.id, row)))
+        Block::Paragraph(format!("{}: {}", column.name, sheet.number(column.id, row)))
     };
     let form = rules.form();
     let mut blocks: Vec<Block> = form.room().iter().map(|it| line(it, None)).collect();
     for part in rules.parts() {
         let contest = part.contest();
         blocks.extend(contest.map(|contest| Block::Heading(contest.name.clone())));
-        blocks.push(candidate_table(part, paper));
+        blocks.push(candidate_table(part, sheet));
         let row = contest.map(|contest| contest.id.row());
         blocks.extend(part.each_columns().iter().map(|it| line(it, row.as_ref())));
     }
     blocks
 }
 
-fn candidate_table(part: &Rules, paper: &Worksheet) -> Block {
+fn candidate_table(part: &Rules, sheet: &Worksheet) -> Block {
     let columns = part.form().columns();
     let rows = part.groups().iter().map(|group| {
-        let row = part.whole_group(&group.id);
-        let number = |column: &caucus::Column| paper.number(column.id, Some(&row)).to_string();
+        let group_id = part.whole_group(&group.id);
+        let number = |column: &caucus::Column| sheet.number(column.id, Some(&group_id)).to_string();
         let numbers = columns.iter().map(number);
         std::iter::once(group.name.clone()).chain(numbers).collect()
     });
@@ -232,9 +237,9 @@ fn candidate_table(part: &Rules, paper: &Worksheet) -> Block {
 fn chairs_list(calls: &[(&Player, &UnitPlan)]) -> Result<Vec<u8>, csv::Error> {
     let mut table = csv::Writer::from_writer(Vec::new());
     table.write_record(["id", "chair", "phone"])?;
-    for (player, entry) in calls {
+    for (player, unit_plan) in calls {
         let chair = format!("Drill: {}", player.name);
-        table.write_record([entry.unit.id.as_str(), &chair, &player.phone])?;
+        table.write_record([unit_plan.unit.id.as_str(), &chair, &player.phone])?;
     }
     table.into_inner().map_err(|it| it.into_error().into())
 }

@@ -14,11 +14,11 @@ use receipt::{Header, Leaf, Receipt};
 /// A unit's latest report: its sequence number and its hash.
 pub(crate) type LastReport = Option<(u64, LeafHash)>;
 
-/// The leaf of a step; `None` if the step sends none. `last` is the sequence number and hash of the unit's last report.
+/// The leaf of a step; `None` if the step sends none. `last_report` is the sequence number and hash of the unit's last report.
 pub fn leaf_of(
     step: Step<'_>,
     header: Header,
-    last: LastReport,
+    last_report: LastReport,
     evidence: Vec<Evidence>,
 ) -> Option<Leaf> {
     let unit = step.unit.clone();
@@ -26,8 +26,8 @@ pub fn leaf_of(
         Action::Report(sheet) => Some(Leaf::from(Submission {
             header,
             unit,
-            seq: next_seq(last),
-            supersedes: last.map(|(_, hash)| hash),
+            seq: next_seq(last_report),
+            supersedes: last_report.map(|(_, hash)| hash),
             channel: None,
             voucher: None,
             figures: Figures {
@@ -54,8 +54,8 @@ pub(crate) fn id_source(seed: u64, step: Step<'_>) -> SeededRandom {
     SeededRandom::new(Random::fork(seed, &format!("{} {}", step.unit, step.number)).number())
 }
 
-pub(crate) fn next_seq(last: LastReport) -> u64 {
-    last.map_or(1, |(seq, _)| seq + 1)
+pub(crate) fn next_seq(last_report: LastReport) -> u64 {
+    last_report.map_or(1, |(seq, _)| seq + 1)
 }
 
 /// Sends a note that is in the outbox, and saves its receipt or refusal beside it.

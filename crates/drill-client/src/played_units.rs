@@ -12,21 +12,21 @@ use crate::error::{FolderError, unwritable};
 /// The name of the list.
 pub const PLAYED_FILE: &str = "played-by-drills.txt";
 
-/// The units in the list of the folder `chairs`. There are none if it cannot be read.
-pub(crate) fn read(chairs: &Path) -> BTreeSet<UnitId> {
-    let bytes = read_input(&chairs.join(PLAYED_FILE)).ok().flatten();
+/// The units in the list of the folder `keys_folder`. There are none if it cannot be read.
+pub(crate) fn read(keys_folder: &Path) -> BTreeSet<UnitId> {
+    let bytes = read_input(&keys_folder.join(PLAYED_FILE)).ok().flatten();
     let text = text::decode(&bytes.unwrap_or_default()).unwrap_or_default();
     text.lines().flat_map(UnitId::parse).collect()
 }
 
-/// Adds units to the list in the folder `chairs`.
+/// Adds units to the list in the folder `keys_folder`.
 pub fn mark_played<'u>(
-    chairs: &Path,
+    keys_folder: &Path,
     units: impl Iterator<Item = &'u UnitId>,
 ) -> Result<(), FolderError> {
-    let mut played = read(chairs);
+    let mut played = read(keys_folder);
     played.extend(units.cloned());
     let lines: Vec<&str> = played.iter().map(UnitId::as_str).collect();
-    let path = chairs.join(PLAYED_FILE);
+    let path = keys_folder.join(PLAYED_FILE);
     replace_secret(&path, (lines.join("\n") + "\n").as_bytes()).map_err(unwritable(&path))
 }

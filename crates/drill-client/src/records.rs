@@ -36,10 +36,10 @@ pub fn read_records(view: &View<'_, impl Tables>) -> Result<Option<Records>, Fau
             };
             match change.after.head {
                 None => record.versions.clear(),
-                Some(head) => record.versions.push(UnitVersion {
+                Some(current_report) => record.versions.push(UnitVersion {
                     leaf: leaf.leaf.index.get(),
                     time: leaf.claimed.map_or(0, UnixSeconds::get),
-                    figures: view.figures_of(&head)?,
+                    figures: view.figures_of(&current_report)?,
                     standing: change.after.standing,
                 }),
             }

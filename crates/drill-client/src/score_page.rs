@@ -302,13 +302,13 @@ impl ScorePage<'_> {
             MissState::Missing => "No figures count yet",
             MissState::UnderReview => "Still under review",
         };
-        let example = miss.cells.first().map(|(cell, actual, paper)| {
+        let example = miss.cells.first().map(|(cell, actual, true_figure)| {
             let more = match miss.cells.len() - 1 {
                 0 => String::new(),
                 count => format!("; {}", counted(count, "more wrong figure")),
             };
             let name = cell_name(rules, cell);
-            format!(" ({name}: {actual} instead of {paper}{more})")
+            format!(" ({name}: {actual} instead of {true_figure}{more})")
         });
         [
             unit.map_or_else(|| miss.name.clone(), |unit| unit_label(roster, unit)),

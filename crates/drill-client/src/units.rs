@@ -15,14 +15,14 @@ use crate::played_units;
 pub type TelephoneCodes = BTreeMap<UnitId, Vec<VoucherCode>>;
 
 /// The units that have no report and no earlier drill: first those with valid cards, then the ids of the others.
-/// `keys_of` reads a unit's cards from the folder `chairs`.
+/// `keys_of` reads a unit's cards from the folder `keys_folder`.
 pub fn playable_units(
     view: &View<'_, impl Tables>,
-    chairs: &Path,
+    keys_folder: &Path,
     keys_of: impl Fn(&UnitId) -> Option<UnitKeys>,
 ) -> Result<(TelephoneCodes, Vec<String>), Fault> {
     let (mut playable, mut without_cards) = (TelephoneCodes::new(), Vec::new());
-    let played = played_units::read(chairs);
+    let played = played_units::read(keys_folder);
     for Unit { id, .. } in view.units()? {
         if id.is_canary() || played.contains(&id) || view.head(&id)?.is_some() {
             continue;
@@ -58,22 +58,22 @@ impl RunUnits {
     /// Later runs leave out the same units.
     pub fn choose(
         view: &View<'_, impl Tables>,
-        chairs: &Path,
+        keys_folder: &Path,
         journal: &Journal,
         planned: Vec<(UnitId, UnitKeys)>,
     ) -> Result<Self, Fault> {
         let (mut units, played, skipped) = (
             Self::default(),
-            played_units::read(chairs),
+            played_units::read(keys_folder),
             journal.left_out(),
         );
         for (id, keys) in planned {
-            let is_played = if journal.0.is_empty() {
+            let should_play = if journal.0.is_empty() {
                 view.head(&id)?.is_none() && are_in_force(view, &keys)? && !played.contains(&id)
             } else {
                 !skipped.contains(id.as_str())
             };
-            if is_played {
+            if should_play {
                 units.keys.insert(id, keys);
             } else {
                 units.left_out.push(id.to_string());
@@ -89,5 +89,6 @@ fn are_in_force(view: &View<'_, impl Tables>, keys: &UnitKeys) -> Result<bool, F
         view.keys_in_force(key.name().as_str())
             .map(|keys| keys.contains(&key.into()))
     };
-    Ok(is_in_force(keys.a.verifier())? && is_in_force(keys.s.verifier())?)
+    let (chair_key, secretary_key) = (keys.a.verifier(), keys.s.verifier());
+    Ok(is_in_force(chair_key)? && is_in_force(secretary_key)?)
 }

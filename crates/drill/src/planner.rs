@@ -4,7 +4,7 @@ use caucus::{Cell, MAX_WRITTEN, Rules, Unit, Worksheet};
 
 use crate::plan::{Channel, Mistake, Photograph, Plan, Player, UnitPlan};
 use crate::random::Random;
-use crate::sheets::{Race, first_error, slip};
+use crate::sheets::{Race, first_error, plant_slip};
 
 /// How often each of [`Mistake::ALL`] is planted after the first of each kind.
 const FREQUENCIES: [u64; 6] = [20, 4, 1, 1, 2, 2];
@@ -250,14 +250,14 @@ impl<'a> DraftPlan<'a> {
             cells.retain(|(cell, _)| cell.group.is_some());
             self.random.shuffle(&mut cells);
         } else {
-            slip(&mut self.random, rules, unit, &mut slipped);
+            plant_slip(&mut self.random, rules, unit, &mut slipped);
         }
         let enlarge = |(cell, number): &(Cell, u64)| {
             let enlarged = (cell.clone(), number.saturating_mul(100));
             paper.clone().with([enlarged])
         };
-        let mut candidates = std::iter::once(slipped).chain(cells.iter().map(enlarge));
-        candidates.find(|sheet| {
+        let mut wrong_sheets = std::iter::once(slipped).chain(cells.iter().map(enlarge));
+        wrong_sheets.find(|sheet| {
             let mut numbers = sheet.cells().iter().map(|(_, number)| *number);
             first_error(unit, rules, sheet).is_some() && numbers.all(|it| it <= MAX_WRITTEN)
         })

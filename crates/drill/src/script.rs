@@ -51,9 +51,9 @@ impl Plan {
     /// All steps, in the order of their times.
     pub fn steps(&self) -> Vec<Step<'_>> {
         let mut steps = Vec::new();
-        for entry in &self.units {
-            let (unit, start) = (&entry.unit.id, Duration::from_millis(entry.at_ms));
-            for (delay, action) in self.actions(entry) {
+        for unit_plan in &self.units {
+            let (unit, start) = (&unit_plan.unit.id, Duration::from_millis(unit_plan.at_ms));
+            for (delay, action) in self.actions(unit_plan) {
                 steps.push((start + delay, unit, action));
             }
         }
@@ -68,26 +68,28 @@ impl Plan {
     }
 
     /// A unit's actions, each with its delay. In an hour's drill, a secretary takes 2 minutes and a correction 15.
-    fn actions<'p>(&self, entry: &'p UnitPlan) -> Vec<(Duration, Action<'p>)> {
+    fn actions<'p>(&self, unit_plan: &'p UnitPlan) -> Vec<(Duration, Action<'p>)> {
         let mut actions = Vec::new();
         let at_once = |action| (Duration::ZERO, action);
-        match &entry.channel {
+        match &unit_plan.channel {
             Channel::Page {
                 typed,
                 second_entry,
             } => {
                 actions.push(at_once(Action::Report(typed)));
                 if *second_entry {
-                    actions.push((self.length() / 30, Action::SecondEntry(&entry.paper)));
+                    actions.push((self.length() / 30, Action::SecondEntry(&unit_plan.paper)));
                 }
             }
-            Channel::Call => actions.extend(entry.player.as_ref().map(Action::Call).map(at_once)),
+            Channel::Call => {
+                actions.extend(unit_plan.player.as_ref().map(Action::Call).map(at_once))
+            }
             Channel::Nothing => actions.push(at_once(Action::Silence)),
             Channel::Photograph => {}
         }
-        actions.extend(entry.photograph.map(|_| at_once(Action::Photograph)));
-        if entry.mistake == Some(Mistake::Correction) {
-            actions.push((self.length() / 4, Action::Report(&entry.paper)));
+        actions.extend(unit_plan.photograph.map(|_| at_once(Action::Photograph)));
+        if unit_plan.mistake == Some(Mistake::Correction) {
+            actions.push((self.length() / 4, Action::Report(&unit_plan.paper)));
         }
         actions
     }

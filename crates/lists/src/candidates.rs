@@ -142,8 +142,9 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     if !table.has_header() && table.header().len() > 1 {
         return Err(no_names_error());
     }
-    if let Some(column) = ContestColumns::dividing(&table) {
-        let what = format!("the column `{column}` puts the candidates into several contests");
+    if let Some(contest_column) = ContestColumns::dividing(&table) {
+        let what =
+            format!("the column `{contest_column}` puts the candidates into several contests");
         return Err(ListError::new(what).advise(
             "give this file with --contests instead of --candidates; if all run against each other, delete the column",
         ));

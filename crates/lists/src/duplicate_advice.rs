@@ -50,9 +50,9 @@ impl ImportAttempt<'_> {
         };
         let header = Columns::label(self.table, *key_index);
         let choice = Choice::parse(&format!("{kind}={header}")).ok()?;
-        let describe = self.describe(&self.roster(Some(&choice), Some(JoinRows::Once))?);
+        let summary = self.describe(&self.roster(Some(&choice), Some(JoinRows::Once))?);
         Some(format!(
-            "if `{header}` alone names a precinct in its county, add --column {kind}={} --join-rows once; that gives {describe}",
+            "if `{header}` alone names a precinct in its county, add --column {kind}={} --join-rows once; that gives {summary}",
             shell::word(&header)
         ))
     }
@@ -87,9 +87,9 @@ impl ImportAttempt<'_> {
             (add_roster, "are parts of one precinct", JoinRows::Add),
         ];
         let lines = options.into_iter().filter_map(|(roster, case, mode)| {
-            let describe = self.describe(&roster?);
+            let summary = self.describe(&roster?);
             Some(format!(
-                "if lines with the same name {case}, add --join-rows {mode}; that gives {describe}"
+                "if lines with the same name {case}, add --join-rows {mode}; that gives {summary}"
             ))
         });
         lines.collect()

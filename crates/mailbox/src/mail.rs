@@ -52,35 +52,35 @@ pub fn unreadable(raw: &[u8]) -> Taken {
 
 /// Takes a message apart. Every message becomes an item, and its remarks name what cannot be shown.
 pub fn take_apart(raw: &[u8], roster: &Roster) -> Taken {
-    let (mut taken, search_text) = parse_message(raw);
-    taken.mail.unit = guess_unit(&search_text, roster);
-    taken
+    let (mut parsed, search_text) = parse_message(raw);
+    parsed.mail.unit = guess_unit(&search_text, roster);
+    parsed
 }
 
 /// A message without its precinct, and the words from which the precinct is guessed.
 pub(super) fn parse_message(raw: &[u8]) -> (Taken, String) {
-    let mut taken = unreadable(raw);
+    let mut parsed = unreadable(raw);
     let Some(message) = MessageParser::default().parse(raw) else {
-        return (taken, String::new());
+        return (parsed, String::new());
     };
-    taken.mail.remarks.clear();
+    parsed.mail.remarks.clear();
     let sender = message.from().and_then(mail_parser::Address::first);
     let sender = sender.map(|sender| {
         let name = sender.name().unwrap_or_default();
         format!("{name} {}", sender.address().unwrap_or_default())
     });
-    taken.mail.sender = one_line(&sender.unwrap_or_default());
-    taken.mail.subject = one_line(message.subject().unwrap_or_default());
+    parsed.mail.sender = one_line(&sender.unwrap_or_default());
+    parsed.mail.subject = one_line(message.subject().unwrap_or_default());
     let text = message.body_text(0).unwrap_or_default();
     let (text, _) = text.split_at(text.floor_char_boundary(MAX_DISPLAYED_BYTES));
-    text.trim().clone_into(&mut taken.mail.text);
-    let mut search_text = vec![taken.mail.subject.clone()];
-    taken.collect_contents(message, &mut search_text);
-    if taken.images.is_empty() {
+    text.trim().clone_into(&mut parsed.mail.text);
+    let mut search_text = vec![parsed.mail.subject.clone()];
+    parsed.collect_contents(message, &mut search_text);
+    if parsed.images.is_empty() {
         let sentence = "there is no photograph in this message";
-        taken.mail.remarks.insert(0, sentence.to_owned());
+        parsed.mail.remarks.insert(0, sentence.to_owned());
     }
-    (taken, search_text.join("\n"))
+    (parsed, search_text.join("\n"))
 }
 
 impl Taken {
@@ -206,21 +206,21 @@ mod tests {
             &format!("results of {}", unit.to_lowercase()),
             &[("IMG_1.jpg", &photograph(200))],
         );
-        let taken = take_apart(&raw, &roster);
-        assert_eq!(taken.mail.sender, "Ana Núñez ana@example.org");
-        assert_eq!(taken.mail.unit, Some(unit));
-        assert_eq!((taken.images.len(), taken.mail.remarks.len()), (1, 0));
+        let parsed = take_apart(&raw, &roster);
+        assert_eq!(parsed.mail.sender, "Ana Núñez ana@example.org");
+        assert_eq!(parsed.mail.unit, Some(unit));
+        assert_eq!((parsed.images.len(), parsed.mail.remarks.len()), (1, 0));
     }
 
     /// Headquarters accepts lines of 200 bytes, and one message that it refused would stop all others.
     #[test]
     fn a_subject_of_smileys_fits_on_its_line() {
-        let taken = take_apart(&message(&"😀".repeat(90), &[]), &Night::small(20).roster);
-        assert!(taken.mail.subject.starts_with("😀😀"));
+        let parsed = take_apart(&message(&"😀".repeat(90), &[]), &Night::small(20).roster);
+        assert!(parsed.mail.subject.starts_with("😀😀"));
         assert!(
-            taken.mail.subject.len() <= 200,
+            parsed.mail.subject.len() <= 200,
             "{}",
-            taken.mail.subject.len()
+            parsed.mail.subject.len()
         );
     }
 
@@ -252,8 +252,8 @@ mod tests {
     fn a_hundred_thousand_messages_within_each_other_are_one_item() {
         let mut raw = "Content-Type: message/rfc822\r\n\r\n".repeat(100_000);
         raw.push_str("Subject: the innermost\r\n\r\nhello");
-        let taken = take_apart(raw.as_bytes(), &Night::small(20).roster);
-        let said = taken.mail.remarks.join("\n");
+        let parsed = take_apart(raw.as_bytes(), &Night::small(20).roster);
+        let said = parsed.mail.remarks.join("\n");
         assert!(said.contains("messages within messages"), "{said}");
     }
 
@@ -263,18 +263,18 @@ mod tests {
         let pictures: Vec<Vec<u8>> = (0..14).map(|shade| photograph(shade * 9)).collect();
         let mut attachments: Vec<(&str, &[u8])> = vec![("scan.jpg", b"%PDF-1.4 a scan")];
         attachments.extend(pictures.iter().map(|bytes| ("sheet.png", bytes.as_slice())));
-        let taken = take_apart(&message("=HYPERLINK(1)", &attachments), &roster);
-        assert_eq!((taken.images.len(), taken.mail.images.len()), (12, 12));
-        let said = taken.mail.remarks.join("\n");
+        let parsed = take_apart(&message("=HYPERLINK(1)", &attachments), &roster);
+        assert_eq!((parsed.images.len(), parsed.mail.images.len()), (12, 12));
+        let said = parsed.mail.remarks.join("\n");
         assert!(said.contains("“scan.jpg” is a PDF"), "{said}");
         assert!(said.contains("more than 12"), "{said}");
-        assert_eq!(taken.mail.subject, "=HYPERLINK(1)");
-        assert_eq!(taken.mail.unit, None);
+        assert_eq!(parsed.mail.subject, "=HYPERLINK(1)");
+        assert_eq!(parsed.mail.unit, None);
 
         for raw in [&message("hello", &[])[..], b"", b"\0\xff junk"] {
-            let taken = take_apart(raw, &roster);
-            assert!(taken.images.is_empty());
-            assert!(!taken.mail.remarks.is_empty());
+            let parsed = take_apart(raw, &roster);
+            assert!(parsed.images.is_empty());
+            assert!(!parsed.mail.remarks.is_empty());
         }
     }
 }

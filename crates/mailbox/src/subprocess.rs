@@ -73,7 +73,7 @@ async fn run_reader(
         drop(input.take());
     };
     let wait_for_output = async { tokio::join!(write_input, reader.wait_with_output()).1 };
-    let taken = match timeout(time_limit, wait_for_output).await {
+    let parsed = match timeout(time_limit, wait_for_output).await {
         Ok(output) => {
             let output = output?;
             if was_terminated(output.status) {
@@ -83,13 +83,13 @@ async fn run_reader(
         }
         Err(_too_long) => None,
     };
-    Ok(if let Some((mut taken, words)) = taken {
-        taken.mail.unit = guess_unit(&words, roster);
-        taken
+    Ok(if let Some((mut parsed, words)) = parsed {
+        parsed.mail.unit = guess_unit(&words, roster);
+        parsed
     } else {
-        let mut taken = unreadable(raw);
-        taken.mail.remarks = vec![CRASH_REMARK.to_owned()];
-        taken
+        let mut parsed = unreadable(raw);
+        parsed.mail.remarks = vec![CRASH_REMARK.to_owned()];
+        parsed
     })
 }
 
@@ -161,9 +161,9 @@ mod tests {
             "echo no answer",
             "true",
         ] {
-            let taken = read_by(script).await.unwrap();
-            assert_eq!(taken.mail.remarks, [CRASH_REMARK], "{script}");
-            assert!(taken.images.is_empty());
+            let parsed = read_by(script).await.unwrap();
+            assert_eq!(parsed.mail.remarks, [CRASH_REMARK], "{script}");
+            assert!(parsed.images.is_empty());
         }
     }
 

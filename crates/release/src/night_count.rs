@@ -105,14 +105,14 @@ impl NightCount {
         let vote_files = files.map(|(path, table)| VotesFile::read(path, table, office));
         let mut vote_files: Vec<VotesFile<'_>> = vote_files.collect::<Result<_, _>>()?;
         vote_files.iter_mut().for_each(sums::remove_sum_rows);
-        let mut names = NameRegistry {
+        let mut registry = NameRegistry {
             ids_repeat: vote_files.iter().any(VotesFile::repeats_ids),
             ..NameRegistry::default()
         };
         let turnouts = state_files(folder, "turnout-")?;
         let (mut states, mut others) = (Vec::new(), Vec::new());
         for mut votes in vote_files {
-            if !names.is_same_vote(&votes) {
+            if !registry.is_same_vote(&votes) {
                 others.push(votes.name);
                 continue;
             }
@@ -125,13 +125,13 @@ impl NightCount {
                     votes.name
                 )),
             }
-            states.push(names.parse_state(votes)?);
+            states.push(registry.parse_state(votes)?);
         }
         if states.is_empty() {
             let folder = folder.display().to_string();
             return Err(TableError::NoSnapshot { folder });
         }
-        names.into_count(states, others)
+        registry.into_count(states, others)
     }
 }
 
@@ -283,7 +283,7 @@ fn build_rules(
     has_attended: bool,
     has_rejected: bool,
 ) -> Result<Rules, TableError> {
-    let (room, checks) = match (has_attended, has_rejected) {
+    let (turnout_lines, checks) = match (has_attended, has_rejected) {
         (false, _) => ("", ""),
         (true, false) => (
             "room attended People who came\n",
@@ -297,7 +297,7 @@ fn build_rules(
     let line = |(id, name): (&GroupId, &String)| format!("group {id} {name}\n");
     let groups: String = groups.iter().map(line).collect();
     let header = "precinct-tally/rules/v1\ntitle A night that was counted before\n";
-    let text = format!("{header}{room}column votes Votes\nresult votes\n{checks}{groups}");
+    let text = format!("{header}{turnout_lines}column votes Votes\nresult votes\n{checks}{groups}");
     Rules::parse(&text).map_err(|error| election_error(error.to_string()))
 }
 

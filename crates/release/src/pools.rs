@@ -59,9 +59,9 @@ fn best_attendance(rules: &Rules, pool: &Pool, sites: &[&Published]) -> u64 {
 /// Whether a pool of `attendance` people explains every figure of a site.
 fn fits_site(rules: &Rules, pool: &Pool, attendance: u64, site: &Published) -> bool {
     let attendees = site.counted();
-    let seats = rules.satellite_delegates(attendees).get();
+    let delegates = rules.satellite_delegates(attendees).get();
     let numerator = [pool.worth.get(), attendees.get()];
-    let worth = DelegateWorth::new(numerator, [attendance, seats]);
+    let worth = DelegateWorth::new(numerator, [attendance, delegates]);
     let is_exact = |worth: DelegateWorth, sde| worth.exactly(sde).is_some();
     worth.is_some_and(|worth| site.cells.values().all(|cell| is_exact(worth, cell.sde)))
 }

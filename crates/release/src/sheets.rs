@@ -110,9 +110,9 @@ fn infer_site(
             given, attendees, ..
         } => (attendees, given),
         PublishedSite::NotMultiple => {
-            let seats = rules.satellite_delegates(head_count).get();
+            let site_delegates = rules.satellite_delegates(head_count).get();
             let numerator = [pool.worth.get(), head_count.get()];
-            let worth = DelegateWorth::new(numerator, [pool_attendance.get(), seats]);
+            let worth = DelegateWorth::new(numerator, [pool_attendance.get(), site_delegates]);
             (head_count, nearest_delegates(worth, published))
         }
     };

@@ -93,8 +93,8 @@ impl Snapshot {
         for (published, last_row) in units.values() {
             let has = |group: &&caucus::Group| published.cells.contains_key(&group.id);
             if let Some(missing) = rules.groups().iter().find(|group| !has(group)) {
-                let wrong = FieldError::GroupMissing(missing.id.clone());
-                return Err(last_row.wrong("candidate", wrong));
+                let error = FieldError::GroupMissing(missing.id.clone());
+                return Err(last_row.wrong("candidate", error));
             }
         }
         let units = units.into_iter().map(|(id, (figures, _))| (id, figures));
@@ -122,11 +122,11 @@ fn find_unit<'a>(
     for (field, listed) in [("county", &label.county), ("code", &label.code)] {
         let here = row.text(field);
         if !matches_listed(here, listed) {
-            let wrong = FieldError::OtherUnit {
+            let error = FieldError::OtherUnit {
                 here: here.to_owned(),
                 listed: listed.clone(),
             };
-            return Err(row.wrong(field, wrong));
+            return Err(row.wrong(field, error));
         }
     }
     Ok((listed_id, label))
@@ -166,8 +166,8 @@ fn parse_figures(
     let people = |field| {
         let count = row.count(field)?;
         match attendees {
-            Some(room) if count > room.get() => {
-                let attendees = room.get();
+            Some(attendance) if count > attendance.get() => {
+                let attendees = attendance.get();
                 Err(row.wrong(field, FieldError::AboveAttendance { count, attendees }))
             }
             Some(_) | None => Ok(People::of_sum(count)),
@@ -178,7 +178,7 @@ fn parse_figures(
         last: people("final_alignment")?,
         sde: match equivalents {
             Equivalents::Published => {
-                parse_sde(&row.decimal(SDE_COLUMN)).map_err(|wrong| row.wrong(SDE_COLUMN, wrong))?
+                parse_sde(&row.decimal(SDE_COLUMN)).map_err(|error| row.wrong(SDE_COLUMN, error))?
             }
             Equivalents::Absent => RoundedSde::default(),
         },

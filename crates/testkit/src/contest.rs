@@ -110,8 +110,8 @@ impl Contest {
         match self {
             Self::Iowa2020 => simulate_caucus(random, rules, &strengths, unit, attendees).into(),
             Self::Nevada2020 => {
-                let read = simulate_caucus(random, rules, &strengths, unit, attendees);
-                to_worksheet(rules, &read, |number| number * random.below(70) / 100)
+                let alignments = simulate_caucus(random, rules, &strengths, unit, attendees);
+                to_worksheet(rules, &alignments, |number| number * random.below(70) / 100)
             }
             Self::Count => {
                 let votes = cast_votes(random, rules, &strengths, attendees);

@@ -216,7 +216,7 @@ fn build_rules(
     has_turnout: bool,
 ) -> Result<Rules, ReleaseError> {
     let has_several = contests.len() > 1;
-    let (room, check) = if has_turnout {
+    let (turnout_lines, check) = if has_turnout {
         let keyword = if has_several { "each" } else { "room" };
         (
             format!("room ballots Ballots cast\n{keyword} rejected Blank or rejected\n"),
@@ -226,7 +226,7 @@ fn build_rules(
         (String::new(), "")
     };
     let preamble = "precinct-tally/rules/v1\ntitle A night that was counted before\n";
-    let mut text = format!("{preamble}{room}column votes Votes\nresult votes\n{check}");
+    let mut text = format!("{preamble}{turnout_lines}column votes Votes\nresult votes\n{check}");
     for contest in contests {
         if has_several {
             let _ = writeln!(text, "contest {} {}", contest.id, contest.name);

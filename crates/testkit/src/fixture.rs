@@ -78,13 +78,13 @@ impl Fixture {
         let cosigners: BTreeMap<u64, CosignerKey> = (1..=nodes)
             .map(|ordinal| (ordinal, keys.cosigner(&origin, ordinal)))
             .collect();
-        let lines = cosigners.iter().map(|(ordinal, cosigner)| NodeLine {
+        let node_lines = cosigners.iter().map(|(ordinal, cosigner)| NodeLine {
             ordinal: *ordinal,
             id: node_id(*ordinal),
             log: keys.log(&origin).verifier().clone(),
             cosigner: cosigner.verifier().clone(),
         });
-        let mut content = keys.manifest(&election, &origin, lines.collect());
+        let mut content = keys.manifest(&election, &origin, node_lines.collect());
         let files = [
             roll.to_string(),
             night.roster.to_string(),
@@ -221,14 +221,14 @@ impl Fixture {
             size,
             root,
         };
-        let log = self.log_key().sign(&checkpoint.text());
-        let cosigners: Vec<_> = nodes
+        let log_signature = self.log_key().sign(&checkpoint.text());
+        let cosignatures: Vec<_> = nodes
             .iter()
             .filter_map(|ordinal| self.cosigner_key(*ordinal))
             .map(|key| key.cosign(&checkpoint, SIGNED_AT))
             .collect();
-        let signed = SignedCheckpoint::new(checkpoint, log);
-        cosigners
+        let signed = SignedCheckpoint::new(checkpoint, log_signature);
+        cosignatures
             .into_iter()
             .fold(signed, SignedCheckpoint::with_line)
     }

@@ -75,23 +75,30 @@ pub(crate) fn generate(seed: u64, scale: &Scale) -> Geography {
     let mut counties = Vec::new();
     let mut units = Vec::new();
     let mut attendance = BTreeMap::new();
-    let mut seats = draw_delegates(&mut random, scale.precincts);
+    let mut delegate_counts = draw_delegates(&mut random, scale.precincts);
     for (index, precincts) in county_sizes(scale).into_iter().enumerate() {
         let prefix = format!("c{:02}", index + 1);
-        let seats: Vec<u64> = seats.drain(..precincts.min(seats.len())).collect();
-        let county = make_county(&mut random, index, scale.counties, seats.iter().sum());
-        for (number, seat_count) in (1_u64..).zip(seats) {
+        let delegate_counts: Vec<u64> = delegate_counts
+            .drain(..precincts.min(delegate_counts.len()))
+            .collect();
+        let county = make_county(
+            &mut random,
+            index,
+            scale.counties,
+            delegate_counts.iter().sum(),
+        );
+        for (number, delegates) in (1_u64..).zip(delegate_counts) {
             let unit = Unit {
                 id: UnitId::parse(&format!("{prefix}-{number:03}")).expect("a short token"),
                 kind: Kind::Precinct {
                     county: county.id.clone(),
-                    size: Some(seat_count),
+                    size: Some(delegates),
                     sheet: None,
                 },
                 name: format!("{} {number}", county.name),
             };
             let (state, convention) = county.ratio();
-            let expected = seat_count * state * PEOPLE_PER_SDE / convention;
+            let expected = delegates * state * PEOPLE_PER_SDE / convention;
             let attendees = (expected * random.between(600, 1400) / 1000).max(1);
             attendance.insert(unit.id.clone(), to_people(attendees));
             units.push(unit);
@@ -125,7 +132,7 @@ fn to_people(number: u64) -> People {
 fn draw_delegates(random: &mut Random, precincts: u64) -> Vec<u64> {
     let mut counts: Vec<u64> = DELEGATE_COUNTS
         .iter()
-        .flat_map(|(seat_count, precincts)| (0..*precincts).map(|_| *seat_count))
+        .flat_map(|(delegates, precincts)| (0..*precincts).map(|_| *delegates))
         .collect();
     random.shuffle(&mut counts);
     let length = usize::try_from(precincts).expect("a night fits into memory");

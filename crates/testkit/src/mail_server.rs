@@ -38,7 +38,7 @@ pub struct MailServer {
 
 #[derive(Debug)]
 struct State {
-    kind: MailProvider,
+    provider: MailProvider,
     secret: String,
     folders: BTreeMap<String, BTreeMap<u32, Message>>,
     last_uid: u32,
@@ -58,13 +58,13 @@ type Reply = (Vec<u8>, String);
 impl MailServer {
     /// Starts one whose user has this password or token, with these messages in the inbox.
     pub fn start(
-        kind: MailProvider,
+        provider: MailProvider,
         secret: &str,
         mails: impl IntoIterator<Item = Vec<u8>>,
     ) -> io::Result<Self> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
         let state = State {
-            kind,
+            provider,
             secret: secret.to_owned(),
             folders: BTreeMap::from([("INBOX".to_owned(), BTreeMap::new())]),
             last_uid: 0,
@@ -174,12 +174,12 @@ impl State {
         if command.ends_with("XOAUTH2") {
             answer.ends_with(&format!("\x01auth=Bearer {}\x01\x01", self.secret))
         } else {
-            self.kind == MailProvider::Gmail && answer.ends_with(&format!("\0{}", self.secret))
+            self.provider == MailProvider::Gmail && answer.ends_with(&format!("\0{}", self.secret))
         }
     }
 
     fn answer(&mut self, command: &str, folder: &mut String) -> Reply {
-        let name = command.split('"').nth_back(1).unwrap_or_default();
+        let last_argument = command.split('"').nth_back(1).unwrap_or_default();
         let mut words = command.split(' ');
         let verb = match words.next().unwrap_or_default() {
             "UID" => words.next().unwrap_or_default(),
@@ -188,18 +188,18 @@ impl State {
         let uid_set = words.next().unwrap_or_default();
         match verb {
             "LOGIN" => {
-                let is_valid = self.kind == MailProvider::Gmail && name == self.secret;
+                let is_valid = self.provider == MailProvider::Gmail && last_argument == self.secret;
                 (Vec::new(), sign_in_result(is_valid))
             }
-            "SELECT" => self.select(name, folder),
+            "SELECT" => self.select(last_argument, folder),
             "CREATE" => {
-                self.folders.entry(name.to_owned()).or_default();
+                self.folders.entry(last_argument.to_owned()).or_default();
                 ok_reply("")
             }
             "SEARCH" => self.search(folder, command),
             "FETCH" => self.fetch(folder, uid_set, command),
             "STORE" => self.store(folder, uid_set, command),
-            "MOVE" => self.move_messages(folder, uid_set, name),
+            "MOVE" => self.move_messages(folder, uid_set, last_argument),
             "NOOP" | "LOGOUT" => ok_reply(""),
             _ => bad_reply(),
         }
@@ -210,7 +210,7 @@ impl State {
             return (Vec::new(), format!("NO {name} doesn't exist."));
         };
         name.clone_into(folder);
-        let keywords = match self.kind {
+        let keywords = match self.provider {
             MailProvider::Exchange => "$MDNSent",
             MailProvider::Gmail => r"$NotPhishing $Phishing \*",
         };
@@ -224,7 +224,7 @@ impl State {
 
     fn search(&self, folder: &str, command: &str) -> Reply {
         let by_keyword = command.contains("KEYWORD");
-        if by_keyword && self.kind == MailProvider::Exchange {
+        if by_keyword && self.provider == MailProvider::Exchange {
             return bad_reply();
         }
         let messages = self.folders.get(folder).into_iter();
@@ -254,7 +254,9 @@ impl State {
         let flags = command.rsplit('(').next().unwrap_or_default();
         let flags = flags.trim_end_matches(')').split(' ');
         let flags: Vec<String> = flags.map(str::to_owned).collect();
-        if self.kind == MailProvider::Exchange && flags.iter().any(|flag| !flag.starts_with('\\')) {
+        if self.provider == MailProvider::Exchange
+            && flags.iter().any(|flag| !flag.starts_with('\\'))
+        {
             return bad_reply();
         }
         let messages = self.folders.get_mut(folder).into_iter().flatten();

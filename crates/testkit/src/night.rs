@@ -5,7 +5,7 @@ use std::path::Path;
 
 use caucus::{Roster, Rules, Unit, UnitId, Worksheet};
 use drill::Random;
-use drill::sheets::{Slip, slip};
+use drill::sheets::{Slip, plant_slip};
 use release::{
     NightCount, Places, Published, ReleaseError, Sheets, Snapshot, arrivals, has_vote_files,
     snapshot_files,
@@ -57,7 +57,7 @@ impl Night {
         let rules = contest.rules();
         let geography = geography::generate(seed, &contest.scale(scale));
         let roster = contest.roster(&geography, &mut Random::fork(seed, "roster"));
-        let mut alignments = Random::fork(seed, "alignments");
+        let mut sheet_random = Random::fork(seed, "alignments");
         let mut slip_random = Random::fork(seed, "slips");
         let mut arrival_random = Random::fork(seed, "arrivals");
         let mut reports: Vec<Report> = geography
@@ -66,9 +66,9 @@ impl Night {
             .map(|(id, attendees)| {
                 let unit = roster.unit(id).expect("a size is of a unit");
                 let mut worksheet =
-                    contest.make_worksheet(&mut alignments, &rules, unit, *attendees);
+                    contest.make_worksheet(&mut sheet_random, &rules, unit, *attendees);
                 let slip = if slip_random.chance(scale.slips_per_mille) {
-                    slip(&mut slip_random, &rules, unit, &mut worksheet)
+                    plant_slip(&mut slip_random, &rules, unit, &mut worksheet)
                 } else {
                     None
                 };

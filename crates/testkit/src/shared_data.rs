@@ -15,8 +15,8 @@ pub struct NoSharedData {
 ///
 /// A test that calls this has `#[ignore = "needs the shared data"]`. `./ops/test` runs it if the data is there.
 pub fn shared_data(name: &str) -> Result<PathBuf, NoSharedData> {
-    let checkout = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
-    let root = std::env::var_os("TALLY_SHARED").map_or(checkout, PathBuf::from);
+    let default_root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
+    let root = std::env::var_os("TALLY_SHARED").map_or(default_root, PathBuf::from);
     let folder = root.join("data").join(name);
     folder.canonicalize().map_err(|_| NoSharedData {
         folder: folder.display().to_string(),

@@ -56,7 +56,9 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
         return Err(NotText::Workbook);
     }
     let (encoding, bytes) = match Encoding::for_bom(bytes) {
-        Some((encoding, mark)) => (Some(encoding), bytes.get(mark..).unwrap_or_default()),
+        Some((encoding, bom_length)) => {
+            (Some(encoding), bytes.get(bom_length..).unwrap_or_default())
+        }
         None => (utf16_without_mark(bytes), bytes),
     };
     let text = match encoding {

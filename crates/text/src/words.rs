@@ -26,14 +26,14 @@ pub fn words(text: &str) -> Vec<String> {
     plain.split_whitespace().map(str::to_owned).collect()
 }
 
-/// Whether the word is among those of `known`, which are separated by spaces.
-pub fn is_among(word: &str, known: &str) -> bool {
-    known.split(' ').any(|it| it == word)
+/// Whether the word is among those of `word_list`, which are separated by spaces.
+pub fn is_among(word: &str, word_list: &str) -> bool {
+    word_list.split(' ').any(|it| it == word)
 }
 
-/// Whether one of the words [`is_among`] those of `known`.
-pub fn has_any(words: &[String], known: &str) -> bool {
-    words.iter().any(|word| is_among(word, known))
+/// Whether one of the words [`is_among`] those of `word_list`.
+pub fn has_any(words: &[String], word_list: &str) -> bool {
+    words.iter().any(|word| is_among(word, word_list))
 }
 
 #[cfg(test)]

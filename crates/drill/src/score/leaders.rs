@@ -24,7 +24,7 @@ impl ContestLeaders {
     /// The leaders of every contest. Empty in an election without contests.
     pub(super) fn all(
         records: &Records,
-        papers: &[(&Unit, &Worksheet)],
+        true_sheets: &[(&Unit, &Worksheet)],
         reports: &[(&Unit, &Worksheet)],
     ) -> Vec<Self> {
         let contests = records.rules.parts().filter_map(|part| {
@@ -32,7 +32,7 @@ impl ContestLeaders {
             Some(Self {
                 contest: contest.id.to_string(),
                 contest_name: contest.name.clone(),
-                true_leaders: leaders(records, part, papers),
+                true_leaders: leaders(records, part, true_sheets),
                 current_leaders: leaders(records, part, reports),
             })
         });
@@ -72,7 +72,7 @@ pub struct ContestDelegates {
 impl ContestDelegates {
     pub(super) fn all(
         records: &Records,
-        papers: &[(&Unit, &Worksheet)],
+        true_sheets: &[(&Unit, &Worksheet)],
         reports: &[(&Unit, &Worksheet)],
     ) -> Vec<Self> {
         let parts = records.rules.parts().filter(|it| it.delegation().is_some());
@@ -85,7 +85,7 @@ impl ContestDelegates {
                 .contest()
                 .map_or_else(|| part.title(), |it| &it.name)
                 .to_owned(),
-            true_delegates: describe(part, papers),
+            true_delegates: describe(part, true_sheets),
             current_delegates: describe(part, reports),
         });
         contests.collect()

@@ -117,9 +117,9 @@ impl Score {
         let count = |predicate: fn(&PlayedUnit<'_>) -> bool| {
             units.iter().filter(|unit| predicate(unit)).count()
         };
-        let (mut papers, mut reports) = (Vec::new(), Vec::new());
+        let (mut true_sheets, mut reports) = (Vec::new(), Vec::new());
         for PlayedUnit { plan, record, .. } in &units {
-            papers.push((&plan.unit, &plan.paper));
+            true_sheets.push((&plan.unit, &plan.paper));
             reports.extend(record.current().map(|sheet| (&plan.unit, sheet)));
         }
         let mut to_come = plan.steps();
@@ -147,10 +147,10 @@ impl Score {
             flagged_without_mistake: count(|it| it.plan.mistake.is_none() && it.was_flagged()),
             right_but_under_review: count(|it| it.is_under_review() && it.miss().is_none()),
             misses: units.iter().filter_map(PlayedUnit::miss).collect(),
-            true_leaders: leaders(records, first_contest, &papers),
+            true_leaders: leaders(records, first_contest, &true_sheets),
             current_leaders: leaders(records, first_contest, &reports),
-            contests: ContestLeaders::all(records, &papers, &reports),
-            delegates: ContestDelegates::all(records, &papers, &reports),
+            contests: ContestLeaders::all(records, &true_sheets, &reports),
+            delegates: ContestDelegates::all(records, &true_sheets, &reports),
         };
         score.misses.sort_by_key(|miss| miss.state);
         score.set_verdicts();

@@ -117,8 +117,8 @@ impl PlayedUnit<'_> {
 
     fn wrong_cells(&self, sheet: &Worksheet) -> Vec<(Cell, u64, u64)> {
         let wrong = sheet.cells().iter().filter_map(|(cell, number)| {
-            let paper = self.plan.paper.number(cell.column, cell.group.as_ref());
-            (paper != *number).then(|| (cell.clone(), *number, paper))
+            let true_figure = self.plan.paper.number(cell.column, cell.group.as_ref());
+            (true_figure != *number).then(|| (cell.clone(), *number, true_figure))
         });
         wrong.collect()
     }

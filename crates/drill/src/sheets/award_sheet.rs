@@ -40,8 +40,8 @@ pub fn to_worksheet(
     }
     write_cell(&inputs.attendees, None, counts.attendees.get());
     // People who voted early are counted in the first column, and the others in the second.
-    let mut people = inputs.attendees.columns();
-    if let (Some(early), Some(present)) = (people.next(), people.next()) {
+    let mut attendee_columns = inputs.attendees.columns();
+    if let (Some(early), Some(present)) = (attendee_columns.next(), attendee_columns.next()) {
         let rest = counts.attendees.get().saturating_sub(early_total);
         cells.insert(Cell::total(early), counts.attendees.get() - rest);
         cells.insert(Cell::total(present), rest);

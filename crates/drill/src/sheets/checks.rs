@@ -4,18 +4,18 @@ use caucus::{Cell, Check, GroupId, Relation, Rules, Sum, Worksheet};
 
 use crate::random::Random;
 
-/// Changes only cells in `free`. The result may still fail a check.
+/// Changes only cells in `free_cells`. The result may still fail a check.
 pub(super) fn satisfy_checks(
     random: &mut Random,
     rules: &Rules,
     mut sheet: Worksheet,
-    free: &[Cell],
+    free_cells: &[Cell],
 ) -> Worksheet {
     let checks = rules.form().checks();
     // Fixing one check can break another that shares a column.
     for check in checks.iter().flat_map(|_| checks) {
         for row in checked_rows(rules, check) {
-            let changed = adjust(random, check, row, &sheet, free);
+            let changed = adjust(random, check, row, &sheet, free_cells);
             sheet = sheet.with(changed);
         }
     }
@@ -38,7 +38,7 @@ fn adjust(
     check: &Check,
     row: Option<&GroupId>,
     sheet: &Worksheet,
-    free: &[Cell],
+    free_cells: &[Cell],
 ) -> Option<(Cell, u64)> {
     let value = |sum| row.map_or_else(|| sheet.total(sum), |group| sheet.of_group(sum, group));
     let (left, right) = (value(&check.left), value(&check.right));
@@ -49,7 +49,7 @@ fn adjust(
         Relation::AtMost | Relation::Equal => return None,
     };
     let mut pick = |sum: &Sum| {
-        let mut cells: Vec<&Cell> = free.iter().collect();
+        let mut cells: Vec<&Cell> = free_cells.iter().collect();
         cells.retain(|cell| row.is_none() || cell.group.as_ref() == row);
         cells.retain(|cell| sum.columns().any(|id| id == cell.column));
         let cell = *random.pick(&cells)?;

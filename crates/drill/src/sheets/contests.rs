@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use caucus::{Cell, Rules, Worksheet};
 
 /// The cells of one contest's sheet, as a report names them.
-pub(super) fn whole_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
+pub(super) fn report_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
     let cells = sheet.cells().iter();
     cells
         .map(|(cell, number)| (part.whole_cell(cell), *number))
@@ -14,7 +14,7 @@ pub(super) fn whole_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
 
 /// The numbers on one contest's sheet that all contests share.
 pub(super) fn shared_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
-    let mut cells = whole_cells(part, sheet);
+    let mut cells = report_cells(part, sheet);
     cells.retain(|(cell, _)| cell.group.is_none());
     cells
 }
@@ -22,11 +22,11 @@ pub(super) fn shared_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> 
 /// A sheet of `part` with the room and the column totals of `model`, the sheet of another contest. Each of its rows is a
 /// sum of the model's rows, so it passes the same checks.
 pub(super) fn derive_sheet(part: &Rules, model: &Worksheet) -> Worksheet {
-    let room = part.cells().map(|cell| {
+    let initial_cells = part.cells().map(|cell| {
         let number = model.get(&cell).filter(|_| cell.group.is_none());
         (cell, number.copied().unwrap_or_default())
     });
-    let mut cells: BTreeMap<Cell, u64> = room.collect();
+    let mut cells: BTreeMap<Cell, u64> = initial_cells.collect();
     for column in part.form().columns() {
         let groups = part.groups().iter().cycle();
         for ((_, number), group) in model.column(column.id).iter().zip(groups) {

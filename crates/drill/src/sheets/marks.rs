@@ -46,11 +46,11 @@ fn extra_marks(
     strengths: &Strengths,
     sheet: &Worksheet,
 ) -> Vec<u64> {
-    let candidates = part.groups().iter().map(|it| {
+    let group_strengths = part.groups().iter().map(|it| {
         let strength = strengths.get(&it.id).filter(|_| !it.id.is_abstention());
         strength.copied().unwrap_or(0)
     });
-    let strengths: Vec<u64> = candidates.collect();
+    let strengths: Vec<u64> = group_strengths.collect();
     let mut extra = vec![0; strengths.len()];
     let groups = part.groups().iter().enumerate();
     for (first_mark, group) in groups.filter(|(_, it)| !it.id.is_abstention()) {

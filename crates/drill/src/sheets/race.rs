@@ -71,27 +71,28 @@ impl<'r> Race<'r> {
     pub(super) fn approach_threshold(&self, sheets: &mut [(Unit, Worksheet)]) {
         let (rules, method) = (self.rules, self.rules.method());
         let column = rules.form().result().columns().next();
-        let (Some(needs), 1, Some(column)) = (method.needs(), method.marks(), column) else {
+        let (Some(threshold), 1, Some(column)) = (method.needs(), method.marks(), column) else {
             return;
         };
-        let answer = rules.answer_in_favour().map(|it| rules.whole_group(&it.id));
+        let yes_group = rules.answer_in_favour().map(|it| rules.whole_group(&it.id));
         let mut pair = [&self.ahead, &self.behind];
-        pair.sort_by_key(|group| Some(*group) != answer.as_ref());
-        let (mut base, mut tested) = (0, 0_u64);
+        pair.sort_by_key(|group| Some(*group) != yes_group.as_ref());
+        let (mut base_votes, mut threshold_votes) = (0, 0_u64);
         let parts = sheets
             .iter_mut()
             .filter_map(|(_, sheet)| Some((sheet.part(rules)?, sheet)));
         for ((part, sheet), lean) in parts.zip([0, 1, 2].into_iter().cycle()) {
             let [votes, other] = pair.map(|group| sheet.number(column, Some(group)));
             let both = votes + other;
-            base += rules.base_of(&part);
-            tested += sheet.of_group(rules.form().result(), pair[0]) - votes;
+            base_votes += rules.base_of(&part);
+            threshold_votes += sheet.of_group(rules.form().result(), pair[0]) - votes;
             // Precincts lean to both sides, so that they do not all have the same share.
-            let wanted = needs.of(base).saturating_sub(tested) + both * lean / 12;
-            let moved = wanted.saturating_sub(both / 12).min(both);
-            tested += moved;
+            let wanted =
+                threshold.of(base_votes).saturating_sub(threshold_votes) + both * lean / 12;
+            let new_votes = wanted.saturating_sub(both / 12).min(both);
+            threshold_votes += new_votes;
             let cells = pair.into_iter().map(|group| Cell::of(column, group));
-            *sheet = sheet.clone().with(cells.zip([moved, both - moved]));
+            *sheet = sheet.clone().with(cells.zip([new_votes, both - new_votes]));
         }
     }
 }

@@ -81,18 +81,20 @@ impl Room {
             sizes: preferences.keys().map(|group| (group.clone(), 0)).collect(),
             preferences,
         };
-        let open: Vec<GroupId> = room.sizes.keys().cloned().collect();
+        let open_groups: Vec<GroupId> = room.sizes.keys().cloned().collect();
         for _ in 0..attendees {
-            room.join(random, &open);
+            room.join(random, &open_groups);
         }
         room
     }
 
     /// One person joins one of the open groups.
-    fn join(&mut self, random: &mut Random, open: &[GroupId]) {
+    fn join(&mut self, random: &mut Random, open_groups: &[GroupId]) {
         let weight = |group: &GroupId| self.preferences.get(group).copied().unwrap_or(1);
-        let weights: Vec<u64> = open.iter().map(weight).collect();
-        let group = random.weighted(&weights).and_then(|index| open.get(index));
+        let weights: Vec<u64> = open_groups.iter().map(weight).collect();
+        let group = random
+            .weighted(&weights)
+            .and_then(|index| open_groups.get(index));
         if let Some(size) = group.and_then(|group| self.sizes.get_mut(group)) {
             *size += 1;
         }
@@ -206,12 +208,12 @@ fn award_delegates(
 }
 
 fn break_tie(random: &mut Random, rules: &Rules, tie: TieToBreak) -> Option<Tie> {
-    let chances = rules.award().map_or(&[][..], AwardRules::chances);
-    let chance = match (chances, tie.groups.len()) {
+    let tie_breakers = rules.award().map_or(&[][..], AwardRules::chances);
+    let tie_breaker = match (tie_breakers, tie.groups.len()) {
         ([only], _) => *only,
         (_, 2) => Chance::Coin,
         _ => Chance::Straws,
     };
     let winner = random.pick(&tie.groups).cloned()?;
-    Tie::new(tie.kind, tie.groups, winner, chance).ok()
+    Tie::new(tie.kind, tie.groups, winner, tie_breaker).ok()
 }

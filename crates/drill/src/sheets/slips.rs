@@ -46,7 +46,7 @@ const FREQUENCIES: [(Slip, u64); 9] = [
 
 /// Tries mistakes until one contradicts the rules on this sheet, and returns it. The sheet of an empty room
 /// cannot have such a mistake and stays unchanged.
-pub fn slip(
+pub fn plant_slip(
     random: &mut Random,
     rules: &Rules,
     unit: &Unit,
@@ -86,9 +86,9 @@ fn slip_other_form(random: &mut Random, rules: &Rules, worksheet: &mut Worksheet
         let (cell, number) = random.pick(&awarded)?.clone();
         (Slip::OneTooMany, cell, number + 1)
     } else {
-        let room = rules.form().room().first()?.id;
-        let number = worksheet.number(room, None) * 100 + random.below(100) + 1;
-        (Slip::WrongTotal, Cell::total(room), number)
+        let total_column = rules.form().room().first()?.id;
+        let number = worksheet.number(total_column, None) * 100 + random.below(100) + 1;
+        (Slip::WrongTotal, Cell::total(total_column), number)
     };
     *worksheet = worksheet.clone().with([(cell, number)]);
     Some(slip)

@@ -6,7 +6,7 @@ use caucus::{Cell, ContestId, Kind, People, Prints, Rules, Unit, Worksheet, find
 
 use super::award_sheet::to_worksheet;
 use super::checks::satisfy_checks;
-use super::contests::{derive_sheet, shared_cells, whole_cells};
+use super::contests::{derive_sheet, report_cells, shared_cells};
 use super::marks::apply_marks;
 use super::race::Race;
 use super::room_simulation::{Strengths, cast_votes, simulate_caucus};
@@ -40,7 +40,7 @@ pub fn generate(
         random,
         rules,
         strengths,
-        used_prints: BTreeSet::new(),
+        used_fingerprints: BTreeSet::new(),
     };
     let sheets = units
         .into_iter()
@@ -67,15 +67,15 @@ pub fn complete(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
         complete_part(part, &part_cells.collect())
     };
     // The room must be large enough for every contest.
-    let mut with_room = known.clone();
+    let mut with_shared = known.clone();
     for part in rules.parts() {
         for (cell, number) in shared_cells(part, &complete_contest(part, known)) {
-            let largest = with_room.entry(cell).or_default();
+            let largest = with_shared.entry(cell).or_default();
             *largest = number.max(*largest);
         }
     }
     let parts = rules.parts();
-    let cells = parts.flat_map(|part| whole_cells(part, &complete_contest(part, &with_room)));
+    let cells = parts.flat_map(|part| report_cells(part, &complete_contest(part, &with_shared)));
     Worksheet::new(cells, Vec::new())
 }
 
@@ -83,16 +83,16 @@ fn complete_part(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
     let zeros = rules.cells().map(|cell| (cell, 0));
     let mut sheet = Worksheet::new(zeros.chain(known.clone()), Vec::new());
     let is_free = |cell: &Cell| cell.group.is_none() && !known.contains_key(cell);
-    let free: Vec<Cell> = rules.cells().filter(is_free).collect();
+    let free_cells: Vec<Cell> = rules.cells().filter(is_free).collect();
     if let Some(award) = rules.award() {
         let inputs = award.reads();
         let (first, attendees) = (sheet.total(&inputs.first), sheet.total(&inputs.attendees));
         let missing = first.saturating_sub(attendees);
         let cells = inputs.attendees.columns().map(Cell::total);
-        let cell = cells.filter(|cell| free.contains(cell)).last();
+        let cell = cells.filter(|cell| free_cells.contains(cell)).last();
         sheet = sheet.with(cell.map(|cell| (cell, missing)));
     }
-    satisfy_checks(&mut Random::new(0), rules, sheet, &free)
+    satisfy_checks(&mut Random::new(0), rules, sheet, &free_cells)
 }
 
 /// Candidates get a random rank, and each is weaker than the one before.
@@ -118,7 +118,7 @@ struct Generator<'r> {
     random: Random,
     rules: &'r Rules,
     strengths: BTreeMap<Option<ContestId>, Strengths>,
-    used_prints: BTreeSet<String>,
+    used_fingerprints: BTreeSet<String>,
 }
 
 impl Generator<'_> {
@@ -133,7 +133,7 @@ impl Generator<'_> {
             } else if ties.is_empty()
                 && Prints::of(self.rules.of_unit(unit), &sheet)
                     .all
-                    .is_none_or(|print| self.used_prints.insert(print))
+                    .is_none_or(|fingerprint| self.used_fingerprints.insert(fingerprint))
             {
                 return Ok(sheet);
             } else {
@@ -150,20 +150,20 @@ impl Generator<'_> {
         let (people, rules) = (self.turnout(unit), self.rules.of_unit(unit));
         let mut parts = rules.parts();
         let first = parts.next().unwrap_or(rules);
-        let model = self.draw_part(unit, first, people, &[]);
-        let room = shared_cells(first, &model);
-        let mut cells = self.contest_cells(unit, first, model.clone());
+        let first_sheet = self.draw_part(unit, first, people, &[]);
+        let shared = shared_cells(first, &first_sheet);
+        let mut cells = self.contest_cells(unit, first, first_sheet.clone());
         for part in parts {
             // Some people skip a contest, if the form allows that.
             let fewer = People::of_sum(people.get() - self.random.below(people.get() / 15));
             let drawn = [fewer, people].into_iter().find_map(|people| {
-                let sheet = self.draw_part(unit, part, people, &room);
+                let sheet = self.draw_part(unit, part, people, &shared);
                 findings(unit, part, &sheet).is_empty().then_some(sheet)
             });
-            let sheet = drawn.unwrap_or_else(|| derive_sheet(part, &model));
+            let sheet = drawn.unwrap_or_else(|| derive_sheet(part, &first_sheet));
             cells.extend(self.contest_cells(unit, part, sheet));
         }
-        Worksheet::new(cells, model.ties)
+        Worksheet::new(cells, first_sheet.ties)
     }
 
     /// The cells of one contest, from a sheet with one mark of every voter.
@@ -172,33 +172,33 @@ impl Generator<'_> {
         let strengths = strengths.cloned().unwrap_or_default();
         let context = (unit, self.rules.of_unit(unit));
         let marked = apply_marks(&mut self.random, context, part, &strengths, sheet);
-        whole_cells(part, &marked)
+        report_cells(part, &marked)
     }
 
-    /// The sheet of one contest. `room` has the numbers that an earlier contest has fixed.
+    /// The sheet of one contest. `shared` has the numbers that an earlier contest has fixed.
     fn draw_part(
         &mut self,
         unit: &Unit,
         rules: &Rules,
         people: People,
-        room: &[(Cell, u64)],
+        shared: &[(Cell, u64)],
     ) -> Worksheet {
         let strengths = self.strengths.get(&contest_of(rules));
         let strengths = &strengths.cloned().unwrap_or_default();
         let votes = if rules.award().is_some() {
-            let room = simulate_caucus(&mut self.random, rules, strengths, unit, people);
+            let alignments = simulate_caucus(&mut self.random, rules, strengths, unit, people);
             let percent_early = self.random.below(70);
-            to_worksheet(rules, &room, |number| number * percent_early / 100)
+            to_worksheet(rules, &alignments, |number| number * percent_early / 100)
         } else {
             self.draw_votes(rules, strengths, people)
-                .with(room.iter().cloned())
+                .with(shared.iter().cloned())
         };
-        let free: Vec<Cell> = rules.cells().filter(|it| votes.get(it).is_none()).collect();
-        let fillers = free
+        let free_cells: Vec<Cell> = rules.cells().filter(|it| votes.get(it).is_none()).collect();
+        let fillers = free_cells
             .iter()
             .map(|cell| (cell.clone(), self.random.below(people.get() / 30)));
         let sheet = votes.with(fillers);
-        satisfy_checks(&mut self.random, rules, sheet, &free)
+        satisfy_checks(&mut self.random, rules, sheet, &free_cells)
     }
 
     fn turnout(&mut self, unit: &Unit) -> People {

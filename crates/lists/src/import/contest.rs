@@ -57,18 +57,18 @@ impl Contest {
 
     /// The contests and the sheets of existing rules, without the lines for write-ins.
     pub fn all_of(rules: &Rules) -> (Vec<Self>, Sheets) {
-        let contests = rules.parts().filter_map(|contest| {
-            let heading = contest.contest()?;
-            let split_on = rules.sheets().filter(|(_, sheet)| sheet.splits(contest));
+        let contests = rules.parts().filter_map(|part| {
+            let heading = part.contest()?;
+            let split_on = rules.sheets().filter(|(_, sheet)| sheet.splits(part));
             Some(Self {
                 line: 0,
                 id: heading.id,
                 code: String::new(),
                 name: heading.name.clone(),
-                candidates: Self::candidates_of(contest),
-                winning: Winning::of_method(contest.method()),
+                candidates: Self::candidates_of(part),
+                winning: Winning::of_method(part.method()),
                 delegates: DelegateSettings::default(),
-                has_blank: contest.omitted_column().map(|_| false),
+                has_blank: part.omitted_column().map(|_| false),
                 counties: BTreeSet::new(),
                 split_on: split_on.map(|(id, _)| id.clone()).collect(),
             })

@@ -63,8 +63,8 @@ impl ContestColumns {
     /// How much a cell looks like the name of such a column. A list of precincts in the same workbook also has `Name`
     /// and `Id`, so they do not count.
     pub fn likeness(cell: &str) -> Option<Likeness> {
-        let mut lists = [OFFICE_HEADINGS, NAME_HEADINGS, CANDIDATE_HEADINGS].into_iter();
-        if lists.any(|names| heading_rank(names, cell).is_some()) {
+        let mut heading_lists = [OFFICE_HEADINGS, NAME_HEADINGS, CANDIDATE_HEADINGS].into_iter();
+        if heading_lists.any(|names| heading_rank(names, cell).is_some()) {
             return Some(Likeness::Exact);
         }
         (CandidateColumns::is_heading(cell) || may_be_contest(cell)).then_some(Likeness::Partial)
@@ -102,10 +102,10 @@ impl ContestColumns {
         let column = |names| find_column(table, names);
         let candidate =
             CandidateColumns::find(table, column(CANDIDATE_HEADINGS), column(VAGUE_HEADINGS));
-        let mut vague = column(VAGUE_HEADINGS)
+        let mut vague_column = column(VAGUE_HEADINGS)
             .filter(|it| candidate.as_ref().is_none_or(|names| names.0 != [*it]));
         // Beside first and last names, a column `Name` has the whole name if the contest has its own column.
-        vague
+        vague_column
             .take_if(|_| column(CANDIDATE_HEADINGS).is_none() && column(OFFICE_HEADINGS).is_some());
         let fallback = table.header().iter().position(|it| may_be_contest(it));
         // A column `id` that differs in every row numbers the candidates.
@@ -118,9 +118,9 @@ impl ContestColumns {
             column(CODE_HEADINGS).filter(|it| has_repeats(*it) || !office.is_some_and(has_repeats));
         let (code, name) = match (code, column(OFFICE_HEADINGS), column(NAME_HEADINGS)) {
             (code, contest, Some(name)) => (code.or(contest), Some(name)),
-            (Some(code), contest, None) => (Some(code), contest.or(vague).or(fallback)),
-            (None, Some(contest), None) if vague.is_some() => (Some(contest), vague),
-            (None, contest, None) => (None, contest.or(vague).or(fallback)),
+            (Some(code), contest, None) => (Some(code), contest.or(vague_column).or(fallback)),
+            (None, Some(contest), None) if vague_column.is_some() => (Some(contest), vague_column),
+            (None, contest, None) => (None, contest.or(vague_column).or(fallback)),
         };
         let name = name.or_else(|| column(DISTRICT_HEADINGS).filter(|_| code.is_none()));
         code.or(name).ok_or("no column looks like the contests")?;
@@ -311,9 +311,9 @@ fn may_be_contest(heading: &str) -> bool {
     has_any(&words, "office contest race") && words.iter().all(|word| is_among(word, known))
 }
 
-fn find_column(table: &Table, names: &str) -> Option<usize> {
+fn find_column(table: &Table, headings: &str) -> Option<usize> {
     let header = table.header().iter().enumerate();
-    let ranked = header.filter_map(|(index, cell)| Some((heading_rank(names, cell)?, index)));
+    let ranked = header.filter_map(|(index, cell)| Some((heading_rank(headings, cell)?, index)));
     ranked.min().map(|(_, index)| index)
 }
 

@@ -65,8 +65,8 @@ pub fn contests(
         problems.sort_by_key(|problem| problem.line);
         return Err(problems);
     }
-    let headings = drafts.iter().map(|it| (it.code.as_str(), it.name.as_str()));
-    let ids = contest_ids(&headings.collect::<Vec<_>>());
+    let codes_and_names = drafts.iter().map(|it| (it.code.as_str(), it.name.as_str()));
+    let ids = contest_ids(&codes_and_names.collect::<Vec<_>>());
     let contests = drafts.into_iter().zip(ids).map(|(it, id)| Contest {
         line: it.line,
         id,
@@ -150,13 +150,13 @@ fn add_terms_from_name(contest: &mut DraftContest) -> Result<(), Problem> {
             ));
         }
     }
-    let all = stated.and(from_name).map_err(|what| problem(&what))?;
-    if all.seats.is_some() && all.marks > all.seats {
+    let combined = stated.and(from_name).map_err(|what| problem(&what))?;
+    if combined.seats.is_some() && combined.marks > combined.seats {
         return Err(problem(
             "a voter has more marks than there are seats; correct one of the numbers",
         ));
     }
-    contest.winning = all;
+    contest.winning = combined;
     Ok(())
 }
 

@@ -56,11 +56,11 @@ impl Columns {
         table: &Table,
         overrides: &[Choice],
     ) -> Result<Self, String> {
-        let is_open = |kind: &ColumnKind| overrides.iter().all(|choice| choice.kind != *kind);
+        let is_unchosen = |kind: &ColumnKind| overrides.iter().all(|choice| choice.kind != *kind);
         let mut guess = ColumnGuesser {
             table,
             profiles: &Profile::all(table),
-            unchosen_kinds: kinds.iter().copied().filter(is_open).collect(),
+            unchosen_kinds: kinds.iter().copied().filter(is_unchosen).collect(),
             columns: Self::from_choices(table, overrides)?,
         };
         guess.reserve_contests();
@@ -97,13 +97,14 @@ impl<'a> ColumnGuesser<'a> {
     }
 
     fn guess_by_headings(&mut self) {
-        let mut fits = Vec::new();
+        let mut ranked_columns = Vec::new();
         for kind in &self.unchosen_kinds {
             let profiles = self.profiles.iter();
-            fits.extend(profiles.filter_map(|it| Some((it.match_rank(*kind)?, it.index, *kind))));
+            ranked_columns
+                .extend(profiles.filter_map(|it| Some((it.match_rank(*kind)?, it.index, *kind))));
         }
-        fits.sort_unstable();
-        for (_, index, kind) in fits {
+        ranked_columns.sort_unstable();
+        for (_, index, kind) in ranked_columns {
             if self.column_for(kind).is_none() && !self.columns.uses(index) {
                 self.columns.set(kind, vec![index]);
             }
@@ -114,9 +115,10 @@ impl<'a> ColumnGuesser<'a> {
     fn guess_first_names(&mut self) {
         let has_precincts = self.column_for(Id).is_some()
             || self.unused_columns().any(|it| it.has_regional_name(Name));
-        let is_open = self.unchosen_kinds.contains(&Name) && self.unchosen_kinds.contains(&Chair);
+        let is_unchosen =
+            self.unchosen_kinds.contains(&Name) && self.unchosen_kinds.contains(&Chair);
         if has_precincts
-            && is_open
+            && is_unchosen
             && self.column_for(Surname).is_some()
             && self.column_for(Chair).is_none()
             && let Some(name) = self.column_for(Name)

@@ -95,10 +95,13 @@ pub(super) fn generate_id(precinct: &Precinct) -> Option<UnitId> {
 /// follow from the whole name. A name in another script is [`non_latin_id`].
 pub(super) fn hashed_id(precinct: &Precinct) -> Option<UnitId> {
     let words = id_words(precinct)?;
-    let whole = words.join("-");
-    let number =
-        u32::from_be_bytes(*merkle::sha256(whole.as_bytes()).as_bytes().first_chunk()?) % 1_000_000;
-    let start: String = whole.chars().take(MAX_ID_LENGTH).collect();
+    let joined_words = words.join("-");
+    let number = u32::from_be_bytes(
+        *merkle::sha256(joined_words.as_bytes())
+            .as_bytes()
+            .first_chunk()?,
+    ) % 1_000_000;
+    let start: String = joined_words.chars().take(MAX_ID_LENGTH).collect();
     let id = UnitId::parse(&format!("{}-{number:06}", start.trim_end_matches('-')));
     id.ok()
         .or_else(|| UnitId::parse(&non_latin_id("p", &words)?).ok())
@@ -111,8 +114,8 @@ pub(super) fn non_latin_id(prefix: &str, words: &[String]) -> Option<String> {
     let number = u64::from_be_bytes(*hash.as_bytes().first_chunk()?) % 10_000_000_000;
     let mut latin_words = vec![prefix];
     latin_words.extend(words.iter().map(String::as_str).filter(|it| it.is_ascii()));
-    let whole = latin_words.join("-");
-    let start: String = whole.chars().take(MAX_ID_LENGTH / 2).collect();
+    let joined_words = latin_words.join("-");
+    let start: String = joined_words.chars().take(MAX_ID_LENGTH / 2).collect();
     (!words.is_empty()).then(|| format!("{}-{number:010}", start.trim_end_matches('-')))
 }
 

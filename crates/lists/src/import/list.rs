@@ -214,7 +214,7 @@ fn read_numbers(
     if columns.place(ColumnKind::Name).is_none_or(is_code) {
         precinct.name.clone_from(&precinct.code);
     }
-    let size = if night.awards() {
+    let size_column = if night.awards() {
         ColumnKind::Delegates
     } else {
         ColumnKind::Voters
@@ -223,7 +223,7 @@ fn read_numbers(
     let contests: Vec<&str> = contests.map(|index| row.cell(*index)).collect();
     Ok(Precinct {
         contests: contests.join(";"),
-        size: read_number(row, columns, size)?,
+        size: read_number(row, columns, size_column)?,
         convention: read_number(row, columns, ColumnKind::Convention)?,
         state_delegates: read_number(row, columns, ColumnKind::StateDelegates)?,
         ..precinct

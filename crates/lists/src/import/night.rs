@@ -131,11 +131,11 @@ impl Night {
     /// The kind of night and the ballot from which these rules were made. `None` for a form of a party's own.
     pub fn of(rules: &Rules) -> Option<(Self, Ballot)> {
         let form = rules.form();
-        let mut numbers = form.room().iter().chain(form.each());
+        let mut total_columns = form.room().iter().chain(form.each());
         let mut groups = rules.parts().flat_map(Rules::groups);
         let ballot = Ballot {
             title: Some(rules.title().to_owned()),
-            blank: numbers.any(|it| it.id.as_str() == "rejected"),
+            blank: total_columns.any(|it| it.id.as_str() == "rejected"),
             write_ins: groups.any(|it| it.id.is_write_ins()),
             keeps_order: true,
             has_votes_only: form.room().is_empty(),

@@ -45,13 +45,13 @@ pub fn roster(
         };
         for ((precinct, id), county) in precincts.into_iter().zip(unit_counties) {
             units.push(listed.unit(precinct, id, &county));
-            let before = counties
+            let earlier_county = counties
                 .entry(county.id.clone())
                 .or_insert_with(|| county.clone());
-            if *before != county {
+            if *earlier_county != county {
                 let what = format!(
                     "the county `{}` cannot be told from `{}`; write a shorter name for one of them",
-                    county.name, before.name
+                    county.name, earlier_county.name
                 );
                 problems.push(Problem::new(precinct.line, what));
             }
@@ -72,7 +72,8 @@ pub fn with_canary(roster: &Roster, night: Night) -> Result<Roster, String> {
     if roster.units().any(|unit| unit.id.is_canary()) {
         return Ok(roster.clone());
     }
-    let (convention, size) = if night.awards() { ("1", 1) } else { ("-", 0) };
+    let elects_delegates = night.awards();
+    let (convention, size) = if elects_delegates { ("1", 1) } else { ("-", 0) };
     let county = County::parse_line(&format!("county canary {convention} 0 - Test line"))?;
     let unit = Unit::parse_line(&format!("unit canary precinct canary {size} Test line"))?;
     let counties = roster.counties().cloned().chain([county]);
@@ -90,21 +91,21 @@ struct ListedCounty<'a> {
 
 impl<'a> ListedCounty<'a> {
     fn new(name: Vec<String>, precincts: impl Iterator<Item = &'a Precinct>) -> Self {
-        let mut listed = Self {
+        let mut listed_county = Self {
             words: name,
             precincts: precincts.collect(),
             districts: BTreeSet::new(),
             shared_names: BTreeSet::new(),
         };
         let mut names = BTreeSet::new();
-        for precinct in &listed.precincts {
-            listed.districts.insert(&precinct.district);
+        for precinct in &listed_county.precincts {
+            listed_county.districts.insert(&precinct.district);
             let name = words(&precinct.name);
             if !names.insert(name.clone()) {
-                listed.shared_names.insert(name);
+                listed_county.shared_names.insert(name);
             }
         }
-        listed
+        listed_county
     }
 
     /// The county of each precinct.
@@ -139,9 +140,10 @@ impl<'a> ListedCounty<'a> {
             );
             return Err(Problem::new(convention.1, what));
         }
-        let state = self.stated_number("state-delegates", |precinct| precinct.state_delegates)?;
-        let state = match (state, night) {
-            (Some((state, _)), _) => state,
+        let state_delegates =
+            self.stated_number("state-delegates", |precinct| precinct.state_delegates)?;
+        let state_delegates = match (state_delegates, night) {
+            (Some((state_delegates, _)), _) => state_delegates,
             // Nevada's result was the delegates to the county conventions, each worth the same.
             (None, Night::Nevada2020) => elected,
             (None, Night::Vote | Night::EarlyVote | Night::Observers | Night::Iowa2020) => {
@@ -157,7 +159,7 @@ impl<'a> ListedCounty<'a> {
         };
         Ok(CountyWorth::Delegates {
             convention: delegates(elected)?,
-            state: delegates(state)?,
+            state: delegates(state_delegates)?,
         })
     }
 

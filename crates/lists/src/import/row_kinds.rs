@@ -44,23 +44,23 @@ pub(super) struct ClassifiedRow<'a> {
 
 /// Every row of the table, in its order.
 pub(super) fn classify_rows<'a>(table: &'a Table, columns: &Columns) -> Vec<ClassifiedRow<'a>> {
-    let sheet = sheet_column(table);
+    let sheet_index = sheet_column(table);
     let rows = table
         .rows()
-        .map(|row| ClassifiedRow::new(row, table, sheet));
+        .map(|row| ClassifiedRow::new(row, table, sheet_index));
     let mut rows: Vec<ClassifiedRow<'a>> = rows.collect();
-    let layout = RowPattern::new(&rows, columns);
+    let pattern = RowPattern::new(&rows, columns);
     let is_same_sheet = |one: &ClassifiedRow<'a>, next: &ClassifiedRow<'a>| {
-        sheet.is_none_or(|column| one.row.cell(column) == next.row.cell(column))
+        sheet_index.is_none_or(|column| one.row.cell(column) == next.row.cell(column))
     };
     let sheet_rows = rows.chunk_by(is_same_sheet);
     let headings: BTreeSet<HeadingStyle> =
-        sheet_rows.flat_map(|part| layout.headings(part)).collect();
+        sheet_rows.flat_map(|part| pattern.headings(part)).collect();
     for part in rows.chunk_by_mut(is_same_sheet) {
-        let footer_start = layout.footer_start(part);
+        let footer_start = pattern.footer_start(part);
         for (index, row) in part.iter_mut().enumerate() {
             if row.kind == RowKind::Precinct && row.value_count == 1 {
-                row.kind = layout.classify(row, &headings, index >= footer_start);
+                row.kind = pattern.classify(row, &headings, index >= footer_start);
             }
         }
     }
@@ -69,10 +69,10 @@ pub(super) fn classify_rows<'a>(table: &'a Table, columns: &Columns) -> Vec<Clas
 }
 
 impl<'a> ClassifiedRow<'a> {
-    fn new(row: Row<'a>, table: &Table, sheet: Option<usize>) -> Self {
+    fn new(row: Row<'a>, table: &Table, sheet_index: Option<usize>) -> Self {
         let header = table.header().iter().enumerate();
         let filled_cells: Vec<(usize, &String)> = header
-            .filter(|(column, _)| Some(*column) != sheet && !row.cell(*column).is_empty())
+            .filter(|(column, _)| Some(*column) != sheet_index && !row.cell(*column).is_empty())
             .collect();
         let column_names = filled_cells
             .iter()
@@ -125,20 +125,20 @@ impl<'c> RowPattern<'c> {
         widths.sort_unstable();
         let are_wide_common = widths.len().saturating_mul(3) >= rows.len();
         let median = widths.get(widths.len() / 2).copied();
-        let mut layout = Self {
+        let mut pattern = Self {
             name_columns: columns.places(kind),
             width: median.filter(|_| are_wide_common).unwrap_or(1),
             styles: BTreeSet::new(),
             has_sentences: false,
         };
         for row in rows {
-            if !layout.has_lone_value(row) {
+            if !pattern.has_lone_value(row) {
                 let name = columns.text(row.row, kind);
-                layout.styles.insert(HeadingStyle::new(&name));
-                layout.has_sentences |= is_sentence(&name);
+                pattern.styles.insert(HeadingStyle::new(&name));
+                pattern.has_sentences |= is_sentence(&name);
             }
         }
-        layout
+        pattern
     }
 
     /// In a list that has only names, only the name of a county stands out.

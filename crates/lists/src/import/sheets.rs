@@ -48,11 +48,11 @@ pub fn assign_split_sheets(
     if !has_column && !contests.iter().any(Contest::is_local) {
         return Ok(Sheets::new());
     }
-    let mut lists = contests_of(precincts, has_column.then_some(marks), contests)
+    let mut contest_lists = contests_of(precincts, has_column.then_some(marks), contests)
         .map_err(SheetProblems::OfPrecincts)?;
-    mark_splits(&mut lists, contests);
-    let sheet_kinds: BTreeSet<&Vec<SheetContest>> = lists.iter().collect();
-    let is_used = |id| sheet_kinds.iter().any(|kind| has_contest(kind, id));
+    mark_splits(&mut contest_lists, contests);
+    let distinct_lists: BTreeSet<&Vec<SheetContest>> = contest_lists.iter().collect();
+    let is_used = |id| distinct_lists.iter().any(|list| has_contest(list, id));
     let unused = contests.iter().filter(|it| !is_used(it.id)).map(|contest| {
         let Contest { line, name, id, .. } = contest;
         let remedy = match District::from_name(name).filter(|_| *marks != ContestMarks::default()) {
@@ -67,11 +67,11 @@ pub fn assign_split_sheets(
     if !unused.is_empty() {
         return Err(SheetProblems::OfContests(unused));
     }
-    if sheet_kinds.len() == 1 && !lists.iter().flatten().any(|it| it.is_split) {
+    if distinct_lists.len() == 1 && !contest_lists.iter().flatten().any(|it| it.is_split) {
         return Ok(Sheets::new());
     }
-    let ids = sheet_ids(&sheet_kinds);
-    for (precinct, list) in precincts.iter_mut().zip(&lists) {
+    let ids = sheet_ids(&distinct_lists);
+    for (precinct, list) in precincts.iter_mut().zip(&contest_lists) {
         precinct.sheet = ids.get(list).cloned();
     }
     for contest in contests {
@@ -105,12 +105,16 @@ fn offices(contests: &[Contest]) -> Vec<Vec<&Contest>> {
 
 /// In a precinct with two districts of one office, each has only some voters. If no precinct has just one district,
 /// all voters may vote in all of them.
-fn mark_splits(lists: &mut [Vec<SheetContest>], contests: &[Contest]) {
+fn mark_splits(contest_lists: &mut [Vec<SheetContest>], contests: &[Contest]) {
     for office in offices(contests) {
         let count =
             |list: &[SheetContest]| office.iter().filter(|it| has_contest(list, it.id)).count();
-        if lists.iter().any(|list| count(list) == 1) {
-            for entry in lists.iter_mut().filter(|list| count(list) > 1).flatten() {
+        if contest_lists.iter().any(|list| count(list) == 1) {
+            for entry in contest_lists
+                .iter_mut()
+                .filter(|list| count(list) > 1)
+                .flatten()
+            {
                 entry.is_split |= office.iter().any(|it| it.id == entry.id);
             }
         }
@@ -134,7 +138,7 @@ fn contests_of(
     marks: Option<&ContestMarks>,
     contests: &[Contest],
 ) -> Result<Vec<Vec<SheetContest>>, Vec<Problem>> {
-    let (mut lists, mut problems) = (Vec::new(), Vec::new());
+    let (mut contest_lists, mut problems) = (Vec::new(), Vec::new());
     let names = ContestNames::new(contests);
     for precinct in precincts {
         let by_marks = marks.and_then(|it| it.read(&precinct.contests, contests));
@@ -156,7 +160,7 @@ fn contests_of(
                 precinct.name
             ),
             Ok(list) => {
-                lists.push(list);
+                contest_lists.push(list);
                 continue;
             }
             Err(unknown) => {
@@ -171,34 +175,39 @@ fn contests_of(
         };
         problems.push(Problem::new(precinct.line, what));
     }
-    problems.is_empty().then_some(lists).ok_or(problems)
+    problems.is_empty().then_some(contest_lists).ok_or(problems)
 }
 
 /// A sheet is named after the contests that not all sheets have: `us1_hd57`.
 fn sheet_ids<'k>(
-    sheet_kinds: &BTreeSet<&'k Vec<SheetContest>>,
+    distinct_lists: &BTreeSet<&'k Vec<SheetContest>>,
 ) -> BTreeMap<&'k Vec<SheetContest>, SheetId> {
     let mut used_ids = BTreeSet::new();
-    let named = (1_usize..).zip(sheet_kinds).filter_map(|(number, kind)| {
-        let is_distinctive =
-            |entry: &&SheetContest| !sheet_kinds.iter().all(|other| has_contest(other, entry.id));
-        let distinctive = kind.iter().filter(is_distinctive);
-        let mut parts: Vec<&str> = distinctive.map(|it| it.id.as_str()).collect();
-        parts.extend(kind.iter().any(|it| it.is_split).then_some("split"));
-        let name = if parts.is_empty() {
-            "common".to_owned()
-        } else {
-            parts.join("_")
-        };
-        let full_id = SheetId::parse(&name).ok();
-        let free_id = full_id.filter(|id| used_ids.insert(id.clone()));
-        let id = free_id.or_else(|| {
-            // No contest's id has a dot, so this id is not taken.
-            let start: String = name.chars().take(24).collect();
-            SheetId::parse(&format!("{start}.{number}")).ok()
+    let named = (1_usize..)
+        .zip(distinct_lists)
+        .filter_map(|(number, list)| {
+            let is_distinctive = |entry: &&SheetContest| {
+                !distinct_lists
+                    .iter()
+                    .all(|other| has_contest(other, entry.id))
+            };
+            let distinctive = list.iter().filter(is_distinctive);
+            let mut parts: Vec<&str> = distinctive.map(|it| it.id.as_str()).collect();
+            parts.extend(list.iter().any(|it| it.is_split).then_some("split"));
+            let name = if parts.is_empty() {
+                "common".to_owned()
+            } else {
+                parts.join("_")
+            };
+            let full_id = SheetId::parse(&name).ok();
+            let free_id = full_id.filter(|id| used_ids.insert(id.clone()));
+            let id = free_id.or_else(|| {
+                // No contest's id has a dot, so this id is not taken.
+                let start: String = name.chars().take(24).collect();
+                SheetId::parse(&format!("{start}.{number}")).ok()
+            });
+            Some((*list, id?))
         });
-        Some((*kind, id?))
-    });
     named.collect()
 }
 

@@ -105,15 +105,15 @@ impl<'a> UnitIndex<'a> {
 
     pub(super) fn in_county(&self, unit: &Unit, county: &str) -> bool {
         let area = unit.kind.area();
-        let name = match &unit.kind {
+        let roster_county = match &unit.kind {
             Kind::Precinct { county, .. } => self.roster.county(county),
             // A satellite is in no county of the roster.
             Kind::Satellite { .. } => return true,
         };
         county.is_empty()
             || area.eq_ignore_ascii_case(county)
-            || name.is_some_and(|entry| {
-                [entry.whole_name(), &entry.name]
+            || roster_county.is_some_and(|found| {
+                [found.whole_name(), &found.name]
                     .map(county_words)
                     .contains(&county_words(county))
             })

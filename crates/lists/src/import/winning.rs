@@ -106,8 +106,9 @@ impl Winning {
             {
                 winning.seats = small_number(count);
             }
-            let stems = ["need", "requir", "majority"];
-            let has_stem = |word: &String| stems.iter().any(|stem| word.starts_with(stem));
+            let requirement_stems = ["need", "requir", "majority"];
+            let has_stem =
+                |word: &String| requirement_stems.iter().any(|stem| word.starts_with(stem));
             let is_requirement = remark_words.iter().any(has_stem);
             let needs = Needs::read(remark).filter(|_| is_requirement);
             winning.needs = winning.needs.or_else(|| needs.map(Threshold::Share));
@@ -141,11 +142,11 @@ impl Winning {
 
     /// What an existing contest has.
     pub fn of_method(method: Method) -> Self {
-        let needs = method.needs().map(Threshold::Share);
+        let threshold = method.needs().map(Threshold::Share);
         Self {
             seats: Some(method.seats()),
             marks: Some(method.marks()),
-            needs: Some(needs.unwrap_or(Threshold::Plurality)),
+            needs: Some(threshold.unwrap_or(Threshold::Plurality)),
         }
     }
 

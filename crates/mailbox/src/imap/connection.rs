@@ -151,7 +151,7 @@ impl Connection {
 impl Responses {
     fn add(&mut self, answer: &Response<'_>) {
         match answer {
-            Response::MailboxData(MailboxDatum::Search(numbers)) => self.uids.extend(numbers),
+            Response::MailboxData(MailboxDatum::Search(uids)) => self.uids.extend(uids),
             Response::Fetch(_, attributes) => self
                 .messages
                 .push(FetchedMessage::from_attributes(attributes)),

@@ -224,24 +224,24 @@ impl Mailbox {
         self.connection.run("NOOP").await?;
         let mut uids = self.connection.run("UID SEARCH ALL").await?.uids;
         uids.sort_unstable();
-        uids.retain(|number| !self.marked_uids.contains(number));
+        uids.retain(|uid| !self.marked_uids.contains(uid));
         if self.marked_by == MarkedBy::Keyword {
-            for numbers in uids.chunks(FLAGS_BATCH_SIZE) {
-                let numbers: Vec<String> = numbers.iter().map(u32::to_string).collect();
-                let command = format!("UID FETCH {} (FLAGS)", numbers.join(","));
+            for batch in uids.chunks(FLAGS_BATCH_SIZE) {
+                let batch: Vec<String> = batch.iter().map(u32::to_string).collect();
+                let command = format!("UID FETCH {} (FLAGS)", batch.join(","));
                 let responses = self.connection.run(&command).await?;
                 let messages = responses.messages.iter();
                 let marked = messages.filter(|it| self.marks.has_keyword(&it.flags));
                 self.marked_uids.extend(marked.filter_map(|it| it.uid));
             }
-            uids.retain(|number| !self.marked_uids.contains(number));
+            uids.retain(|uid| !self.marked_uids.contains(uid));
         }
         Ok(uids)
     }
 
     /// A whole message; `None` if it was deleted or moved away.
-    pub async fn message(&mut self, number: u32) -> Result<Option<Vec<u8>>, MailboxError> {
-        let command = format!("UID FETCH {number} (BODY.PEEK[])");
+    pub async fn message(&mut self, uid: u32) -> Result<Option<Vec<u8>>, MailboxError> {
+        let command = format!("UID FETCH {uid} (BODY.PEEK[])");
         let responses = self.connection.run_within(MESSAGE_TIMEOUT, &command).await;
         match responses?.messages.into_iter().find_map(|it| it.body) {
             Some(body) if body.is_empty() => Err(MailboxError::Refused {
@@ -253,16 +253,16 @@ impl Mailbox {
     }
 
     /// Marks a message as taken.
-    pub async fn mark(&mut self, number: u32) -> Result<(), MailboxError> {
+    pub async fn mark(&mut self, uid: u32) -> Result<(), MailboxError> {
         match self.marked_by {
             MarkedBy::Keyword => {
                 let keyword = &self.marks.keyword;
-                let store_command = format!("UID STORE {number} +FLAGS.SILENT ({keyword})");
+                let store_command = format!("UID STORE {uid} +FLAGS.SILENT ({keyword})");
                 self.connection.run(&store_command).await?;
             }
             MarkedBy::Folder => {
                 let folder = quoted(&self.marks.folder);
-                let move_command = format!("UID MOVE {number} {folder}");
+                let move_command = format!("UID MOVE {uid} {folder}");
                 match self.connection.run(&move_command).await {
                     Err(MailboxError::Refused { .. }) => {
                         // The folder is missing the first time. If something else is wrong, the second
@@ -274,7 +274,7 @@ impl Mailbox {
                 }
             }
         }
-        self.marked_uids.insert(number);
+        self.marked_uids.insert(uid);
         Ok(())
     }
 }

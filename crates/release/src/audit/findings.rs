@@ -132,15 +132,28 @@ impl SnapshotChecks<'_> {
     fn add_duplicates(self, by_code: &mut FindingsByCode) {
         // The key is a fingerprint with the column that it covers, or with none if it covers all
         // columns.
-        let mut rows: BTreeMap<(String, Option<ColumnId>), Vec<UnitId>> = BTreeMap::new();
+        let mut units_by_fingerprint: BTreeMap<(String, Option<ColumnId>), Vec<UnitId>> =
+            BTreeMap::new();
         for (id, worksheet) in &self.sheets.units {
             let Prints { all, columns } = Prints::of(self.rules, worksheet);
-            let of_columns = columns.into_iter().map(|(id, print)| (print, Some(id)));
-            for key in all.map(|print| (print, None)).into_iter().chain(of_columns) {
-                rows.entry(key).or_default().push(id.clone());
+            let column_keys = columns
+                .into_iter()
+                .map(|(id, fingerprint)| (fingerprint, Some(id)));
+            for key in all
+                .map(|fingerprint| (fingerprint, None))
+                .into_iter()
+                .chain(column_keys)
+            {
+                units_by_fingerprint
+                    .entry(key)
+                    .or_default()
+                    .push(id.clone());
             }
         }
-        for ((_, column), units) in rows.into_iter().filter(|(_, units)| units.len() > 1) {
+        for ((_, column), units) in units_by_fingerprint
+            .into_iter()
+            .filter(|(_, units)| units.len() > 1)
+        {
             for unit in &units {
                 let duplicates = units.iter().filter(|other| *other != unit);
                 let duplicates: Vec<UnitId> = duplicates.cloned().collect();

@@ -153,8 +153,12 @@ impl Audit {
     /// How many places trip a check, counted as the published analysis counts them.
     pub fn count(&self, code: FindingCode) -> u64 {
         let population = Population::of(code);
-        let placed = self.findings.get(&code).into_iter().flatten();
-        to_u64(placed.filter(|it| population.includes(&it.subject)).count())
+        let located = self.findings.get(&code).into_iter().flatten();
+        to_u64(
+            located
+                .filter(|it| population.includes(&it.subject))
+                .count(),
+        )
     }
 
     /// How many satellites trip a check that the published analysis counts only by precinct.
@@ -175,9 +179,9 @@ impl Audit {
 
     fn units_with_errors(&self, is_counted: impl Fn(Population, &Subject) -> bool) -> Vec<&UnitId> {
         let mut units = BTreeSet::new();
-        for (code, placed) in &self.findings {
+        for (code, located) in &self.findings {
             if code.severity() == Severity::Error {
-                let subjects = placed.iter().map(|placed| &placed.subject);
+                let subjects = located.iter().map(|located| &located.subject);
                 let counted = subjects.filter(|subject| is_counted(Population::of(*code), subject));
                 units.extend(counted.filter_map(Subject::unit));
             }
@@ -217,8 +221,8 @@ fn group_by_unit(
     findings: &BTreeMap<FindingCode, Vec<LocatedFinding>>,
 ) -> BTreeMap<&UnitId, Vec<FindingCode>> {
     let mut units: BTreeMap<&UnitId, Vec<FindingCode>> = BTreeMap::new();
-    for (code, placed) in findings {
-        for unit in placed.iter().filter_map(|placed| placed.subject.unit()) {
+    for (code, located) in findings {
+        for unit in located.iter().filter_map(|located| located.subject.unit()) {
             units.entry(unit).or_default().push(*code);
         }
     }

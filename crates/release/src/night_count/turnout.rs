@@ -13,7 +13,7 @@ use super::votes::{ListedPrecinct, Turnout, VotesFile, line_warning, name_key};
 /// Gives the precincts their turnout.
 pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableError> {
     let (table, name) = (Table::read(file, &["county"])?, stem_of(file));
-    let index = Index::new(&votes.precincts);
+    let index = PrecinctIndex::new(&votes.precincts);
     let (mut unmatched, mut sum_lines) = (Vec::new(), Vec::new());
     for row in table.rows() {
         let position = index.find(row, &votes.precincts);
@@ -62,7 +62,7 @@ fn parse_turnout(row: Row<'_>) -> Result<Turnout, TableError> {
 
 /// What a row says about its precinct, apart from the county.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Reference {
+enum PrecinctKey {
     /// Without leading zeros, which spreadsheets drop.
     Id(String),
     Name(String),
@@ -70,26 +70,30 @@ enum Reference {
     WholeCounty,
 }
 
-impl Reference {
+impl PrecinctKey {
     fn id(id: &str) -> Self {
         Self::Id(id.trim_start_matches('0').to_lowercase())
     }
 }
 
 /// The places of the precincts in their file, by county and reference. The empty county has all of them.
-struct Index {
-    positions: BTreeMap<(String, Reference), Vec<usize>>,
+struct PrecinctIndex {
+    positions: BTreeMap<(String, PrecinctKey), Vec<usize>>,
     has_ids: bool,
 }
 
-impl Index {
+impl PrecinctIndex {
     fn new(precincts: &[ListedPrecinct<'_>]) -> Self {
         let mut positions: BTreeMap<_, Vec<usize>> = BTreeMap::new();
         for (position, precinct) in precincts.iter().enumerate() {
             for county in [precinct.county.as_str(), ""] {
-                let name = Reference::Name(precinct.name.clone());
-                for reference in [Reference::id(precinct.id()), name, Reference::WholeCounty] {
-                    let key = (county.to_owned(), reference);
+                let name = PrecinctKey::Name(precinct.name.clone());
+                for precinct_key in [
+                    PrecinctKey::id(precinct.id()),
+                    name,
+                    PrecinctKey::WholeCounty,
+                ] {
+                    let key = (county.to_owned(), precinct_key);
                     positions.entry(key).or_default().push(position);
                 }
             }
@@ -101,12 +105,12 @@ impl Index {
     fn find(&self, row: Row<'_>, precincts: &[ListedPrecinct<'_>]) -> Option<usize> {
         let (id, name) = (row.text("precinct_id"), name_key(row.text("precinct")));
         let county = name_key(row.text("county"));
-        let lookup = |reference| self.positions.get(&(county.clone(), reference));
-        let name_matches = lookup(Reference::Name(name.clone()));
+        let lookup = |precinct_key| self.positions.get(&(county.clone(), precinct_key));
+        let name_matches = lookup(PrecinctKey::Name(name.clone()));
         let positions = match (id, name.as_str()) {
-            ("", "") => lookup(Reference::WholeCounty),
+            ("", "") => lookup(PrecinctKey::WholeCounty),
             _ if id.is_empty() || !self.has_ids => name_matches,
-            _ => lookup(Reference::id(id)),
+            _ => lookup(PrecinctKey::id(id)),
         }?;
         let is_exact = |position: &usize| {
             !id.is_empty() && precincts.get(*position).is_some_and(|it| it.id() == id)

@@ -25,7 +25,7 @@ struct SheetTable {
     name: String,
     number: u64,
     body: Body,
-    pending: Vec<PendingWarning>,
+    pending_warnings: Vec<PendingWarning>,
     /// The names of its columns, normalised and ascending.
     columns: Vec<String>,
 }
@@ -65,7 +65,7 @@ pub(super) fn join(
     for sheet in &tables {
         messages.extend(sheet_warnings(
             &sheet.name,
-            &sheet.pending,
+            &sheet.pending_warnings,
             &sheet.body,
             matcher,
         ));
@@ -82,7 +82,7 @@ impl SheetTable {
             name: sheet.name,
             number: sheet.number,
             body,
-            pending: sheet.pending,
+            pending_warnings: sheet.pending_warnings,
             columns,
         }
     }

@@ -32,7 +32,7 @@ pub(super) struct SheetMetadata {
     /// The codes of formats that add zeros, where the library does not give them.
     pub(super) formats: BTreeMap<Position, String>,
     /// For each topic the first changed value, and how many there are.
-    changed: BTreeMap<WarningTopic, (Position, String, usize)>,
+    changed_values: BTreeMap<WarningTopic, (Position, String, usize)>,
 }
 
 /// A warning that depends on the names of the columns.
@@ -72,7 +72,10 @@ impl SheetMetadata {
     }
 
     fn record_change(&mut self, topic: WarningTopic, position: Position, text: String) {
-        let (_, _, count) = self.changed.entry(topic).or_insert((position, text, 0));
+        let (_, _, count) = self
+            .changed_values
+            .entry(topic)
+            .or_insert((position, text, 0));
         *count = count.saturating_add(1);
     }
 
@@ -87,24 +90,27 @@ impl SheetMetadata {
         }
         let hidden_columns = within_ranges(self.hidden_columns, filled_columns.into_iter());
         let hidden_columns: Vec<_> = hidden_columns.into_iter().map(column_letters).collect();
-        let of_sheet = [
+        let sheet_warnings = [
             hidden_warning("row", &hidden_rows.collect::<Vec<_>>()),
             hidden_warning("column", &hidden_columns),
             formula_warning,
         ];
-        let of_sheet = of_sheet.into_iter().flatten().map(|text| PendingWarning {
-            topic: WarningTopic::Sheet,
-            text,
-        });
-        let changed = self.changed.into_iter();
-        let changed = changed.map(|(topic, (first, text, count))| PendingWarning {
+        let sheet_warnings = sheet_warnings
+            .into_iter()
+            .flatten()
+            .map(|text| PendingWarning {
+                topic: WarningTopic::Sheet,
+                text,
+            });
+        let changed_values = self.changed_values.into_iter();
+        let changed_values = changed_values.map(|(topic, (first, text, count))| PendingWarning {
             topic,
             text: format!(
                 "{}: {text}; if it is a name or a code, format the column as text and type it again",
                 describe_cells(first, count)
             ),
         });
-        of_sheet.chain(changed).collect()
+        sheet_warnings.chain(changed_values).collect()
     }
 
     /// If one formula has another value, a spreadsheet has calculated the sheet, and its zeros are true.

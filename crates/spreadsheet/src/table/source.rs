@@ -82,9 +82,9 @@ impl Source {
             return Err(WorkbookError::Empty);
         }
         let means_all = |name: &str| is_same_name(name, ALL_SHEETS);
-        let joins =
+        let joins_sheets =
             sheet_name.is_some_and(means_all) && !sheets.iter().any(|it| means_all(&it.name));
-        let (sheet, (body, mut warnings)) = if joins {
+        let (sheet, (body, mut warnings)) = if joins_sheets {
             (None, join(sheets, matcher)?)
         } else {
             let (name, body, warnings) = choose_sheet(sheets, sheet_name, matcher)?;
@@ -93,7 +93,7 @@ impl Source {
         let omitted = warnings.len().saturating_sub(MAX_WARNINGS);
         warnings.truncate(MAX_WARNINGS);
         warnings.extend((omitted > 0).then(|| format!("warnings that are not shown: {omitted}")));
-        if !hidden.is_empty() && (joins || sheet_name.is_none()) {
+        if !hidden.is_empty() && (joins_sheets || sheet_name.is_none()) {
             let names = sheet_list(hidden.iter());
             warnings.push(format!("hidden sheets are not read: {names}"));
         }
@@ -165,6 +165,11 @@ fn choose_sheet(
         let (name, other_sheets) = (&sheet.name, names(&other_sheets));
         messages.push(format!("read the sheet `{name}`, and not {other_sheets}"));
     }
-    messages.extend(sheet_warnings(&sheet.name, &sheet.pending, &body, matcher));
+    messages.extend(sheet_warnings(
+        &sheet.name,
+        &sheet.pending_warnings,
+        &body,
+        matcher,
+    ));
     Ok((sheet.name, body, messages))
 }

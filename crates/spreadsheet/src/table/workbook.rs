@@ -33,7 +33,7 @@ pub(super) struct WorkbookSheet {
     pub(super) number: u64,
     /// Its rows with a value, all of one length.
     pub(super) records: Vec<Record>,
-    pub(super) pending: Vec<PendingWarning>,
+    pub(super) pending_warnings: Vec<PendingWarning>,
 }
 
 type OpenWorkbook<'a> = Sheets<Cursor<&'a [u8]>>;
@@ -48,12 +48,12 @@ impl Workbook {
 /// The warnings about a sheet that is read.
 pub(super) fn sheet_warnings(
     name: &str,
-    pending: &[PendingWarning],
+    pending_warnings: &[PendingWarning],
     body: &Body,
     matcher: HeaderMatcher<'_>,
 ) -> Vec<String> {
     let warning = |pending: &PendingWarning| pending.warning(name, &body.header, matcher);
-    pending.iter().filter_map(warning).collect()
+    pending_warnings.iter().filter_map(warning).collect()
 }
 
 /// The first of these sheets, for a message.
@@ -84,7 +84,7 @@ fn read(bytes: &[u8]) -> Result<Workbook, WorkbookError> {
             workbook.sheets.push(WorkbookSheet {
                 name,
                 number,
-                pending: metadata.into_warnings(&records),
+                pending_warnings: metadata.into_warnings(&records),
                 records: records.into_values().collect(),
             });
         }

@@ -91,14 +91,16 @@ impl WorkbookGlobals {
     fn read(stream: &[u8]) -> Result<Self, WorkbookError> {
         let (mut globals, mut budget) = (Self::default(), Budget::default());
         globals.formats.insert(2, "0.00".to_owned());
-        let (mut strings, mut continued_kind, mut code_start) = (Vec::new(), 0, 5);
+        let (mut strings, mut continued_kind, mut format_code_offset) = (Vec::new(), 0, 5);
         for (kind, body) in records(stream).take_while(|(kind, _)| *kind != END) {
             match kind {
                 PASSWORD => return Err(WorkbookError::Damaged),
-                BEGIN if read_u16(body, 0) != UNICODE_VERSION => code_start = 3,
+                BEGIN if read_u16(body, 0) != UNICODE_VERSION => format_code_offset = 3,
                 SHEET => globals.sheets.push(read_u32(body, 0)),
                 STYLE => globals.styles.push(read_u16(body, 2)),
-                FORMAT => globals.add_format(read_u16(body, 0), bytes_from(body, code_start)),
+                FORMAT => {
+                    globals.add_format(read_u16(body, 0), bytes_from(body, format_code_offset))
+                }
                 STRINGS => strings = vec![bytes_from(body, 8)],
                 CONTINUE if continued_kind == STRINGS => {
                     budget.spend(0, RECORD_BYTES)?;

@@ -19,15 +19,16 @@ struct ZipEntries(BTreeMap<Vec<u8>, usize>);
 pub(super) fn scan(archive: &mut Archive<'_>) -> Result<Vec<SheetMetadata>, WorkbookError> {
     let paths = archive.file_names_raw().map(normalize_path);
     let entries = ZipEntries(paths.zip(0..).collect());
-    let mut main = String::new();
+    let mut workbook_path = String::new();
     each_tag(archive, entries.require("_rels/.rels")?, |_, tag| {
         if attribute(tag, "Type")?.ends_with("/relationships/officeDocument") {
-            main = attribute(tag, "Target")?.into_owned();
+            workbook_path = attribute(tag, "Target")?.into_owned();
         }
         Ok(())
     })?;
-    let main = main.trim_start_matches('/');
-    let (folder, file) = main.split_at(main.rfind('/').map_or(0, |slash| slash + 1));
+    let workbook_path = workbook_path.trim_start_matches('/');
+    let (folder, file) =
+        workbook_path.split_at(workbook_path.rfind('/').map_or(0, |slash| slash + 1));
     if let Some(styles) = entries.find(&format!("{folder}styles.xml")) {
         check_styles(archive, styles)?;
     }
