@@ -65,7 +65,7 @@ fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer
             station,
         } => rows.sign_in(&card, &pin, &session, station),
         Command::ProvenSignIn { note } => rows.sign_in_by_card(&note),
-        Command::SecurityKeySignIn { text, touch } => rows.sign_in_by_touch(&text, &touch),
+        Command::SecurityKeySignIn { text, touch } => rows.sign_in_by_security_key(&text, &touch),
         Command::VouchedSignIn {
             person,
             session,

@@ -19,7 +19,7 @@ use crate::state::counts::EndedItems;
 use crate::state::item::Item;
 use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
 use crate::state::rows::{
-    ADMISSION_REQUESTS, CARD_KEYS, CARDS, CHANGES, DELETIONS, Deletions, IMAGES, KnownImage,
+    ADMISSION_REQUESTS, CARD_KEYS, CARDS, CHANGE_COUNT, DELETIONS, Deletions, IMAGES, KnownImage,
     PEOPLE, Rows, SESSIONS,
 };
 use crate::state::secret::SecretHash;
@@ -253,7 +253,10 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// A text that changes whenever the log or headquarters' work does. `None` while the rule level counts no changes.
     pub fn version(&self) -> Result<Option<String>, Fault> {
-        let (leaves, changes) = (self.rows.ledger().tree_size()?, self.rows.get(CHANGES, "")?);
+        let (leaves, changes) = (
+            self.rows.ledger().tree_size()?,
+            self.rows.get(CHANGE_COUNT, "")?,
+        );
         Ok(changes.map(|changes| format!("{leaves}.{changes}")))
     }
 
@@ -278,7 +281,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 Queue::Photos => photos,
                 Queue::Review => reviews,
             };
-            let (held, waiting_items): (Vec<&Item>, Vec<&Item>) = items
+            let (taken_items, waiting_items): (Vec<&Item>, Vec<&Item>) = items
                 .iter()
                 .filter(|item| item.queue() == queue && item.has_all_images())
                 .filter(|item| !item.waits_for_chair(&items))
@@ -286,10 +289,10 @@ impl<'a, T: Tables> Headquarters<'a, T> {
             let oldest = waiting_items.iter().map(|item| item.arrived_at).min();
             let owners = people.iter().filter(|person| {
                 let works_on = |item: &&Item| item.is_worked_on_by(person.number);
-                person.queue == Some(queue) || held.iter().any(works_on)
+                person.queue == Some(queue) || taken_items.iter().any(works_on)
             });
             let owners = owners.map(|person| person.name.clone()).collect();
-            let (mut waiting, held) = (to_u64(waiting_items.len()), to_u64(held.len()));
+            let (mut waiting, taken) = (to_u64(waiting_items.len()), to_u64(taken_items.len()));
             if queue == Queue::Review {
                 waiting = waiting.saturating_add(unassigned_reviews);
             }
@@ -298,10 +301,11 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 queue,
                 waiting,
                 later: to_u64(waiting_items.iter().filter(is_later).count()),
-                oldest_seconds: oldest.map(|came| self.rows.now.saturating_sub(came) / 1_000),
-                held,
+                oldest_seconds: oldest
+                    .map(|arrived_at| self.rows.now.saturating_sub(arrived_at) / 1_000),
+                held: taken,
                 ended: u64::from(ended.items),
-                clear_in_seconds: seconds_to_clear(ended, waiting, held),
+                clear_in_seconds: seconds_to_clear(ended, waiting, taken),
                 owners,
             }
         });
@@ -322,9 +326,9 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// Whether there is a card for the program that empties the mailbox, and no such program has ever signed in.
     pub fn awaits_mailbox(&self) -> Result<bool, Fault> {
-        let mut programs = self.rows.all(PEOPLE)?;
-        programs.retain(|person| person.role == Role::Mailbox && !person.dismissed);
-        Ok(!programs.is_empty() && programs.iter().all(|program| program.pin.is_none()))
+        let mut mailboxes = self.rows.all(PEOPLE)?;
+        mailboxes.retain(|person| person.role == Role::Mailbox && !person.dismissed);
+        Ok(!mailboxes.is_empty() && mailboxes.iter().all(|mailbox| mailbox.pin.is_none()))
     }
 
     /// Everybody with a card, and what they work on.
@@ -339,8 +343,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 .cloned();
             let item = self.rows.current_item(person.number)?;
             let idle_since = session.as_ref().map(|it| it.since.max(person.free_since));
-            let held = item.as_ref().and_then(|item| item.holder);
-            let since = held.map(|holder| holder.since).or(idle_since);
+            let holder = item.as_ref().and_then(|item| item.holder);
+            let since = holder.map(|holder| holder.since).or(idle_since);
             Ok(StationView {
                 number: person.number,
                 name: person.name,
@@ -456,8 +460,12 @@ pub(crate) fn to_u64(items: usize) -> u64 {
 }
 
 /// How long the people who work on items now need for all open items, at the average pace so far.
-fn seconds_to_clear(ended: EndedItems, waiting: u64, held: u64) -> Option<u64> {
-    let open = u32::try_from(waiting.saturating_add(held)).unwrap_or(u32::MAX);
+fn seconds_to_clear(ended: EndedItems, waiting: u64, taken: u64) -> Option<u64> {
+    let open = u32::try_from(waiting.saturating_add(taken)).unwrap_or(u32::MAX);
     let total_time = ended.average_time().saturating_mul(open);
-    Some(total_time.checked_div(u32::try_from(held).ok()?)?.as_secs())
+    Some(
+        total_time
+            .checked_div(u32::try_from(taken).ok()?)?
+            .as_secs(),
+    )
 }

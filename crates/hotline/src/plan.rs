@@ -52,12 +52,12 @@ impl Plan {
         }
     }
 
-    /// The fewest stations at which nobody waits longer than `patience`. None if even 10,000 are too few.
-    pub fn stations_for(&self, patience: Duration) -> Option<NonZeroU32> {
+    /// The fewest stations at which nobody waits longer than `max_wait`. None if even 10,000 are too few.
+    pub fn stations_for(&self, max_wait: Duration) -> Option<NonZeroU32> {
         let try_stations = |stations: u32| {
             let stations = NonZeroU32::new(stations)?;
             let plan = Self { stations, ..*self };
-            (plan.forecast().longest_wait <= patience).then_some(stations)
+            (plan.forecast().longest_wait <= max_wait).then_some(stations)
         };
         let (mut too_few, mut enough) = (0_u32, MAX_STATIONS);
         try_stations(enough)?;
@@ -128,10 +128,10 @@ mod tests {
 
     #[test]
     fn it_says_how_many_stations_a_short_wait_takes() {
-        let patience = Duration::from_mins(15);
-        let enough = plan(1).stations_for(patience).unwrap().get();
-        assert!(plan(enough).forecast().longest_wait <= patience);
-        assert!(plan(enough - 1).forecast().longest_wait > patience);
+        let max_wait = Duration::from_mins(15);
+        let enough = plan(1).stations_for(max_wait).unwrap().get();
+        assert!(plan(enough).forecast().longest_wait <= max_wait);
+        assert!(plan(enough - 1).forecast().longest_wait > max_wait);
     }
 
     #[test]

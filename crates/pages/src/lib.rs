@@ -45,7 +45,7 @@ impl PageFiles {
         if !BUILT_BY_CARGO.is_empty() {
             return BUILT_BY_CARGO.get(name).cloned();
         }
-        Checkout::get(name).map(|file| PageFile {
+        CheckoutFiles::get(name).map(|file| PageFile {
             hash: Hash::from_bytes(file.metadata.sha256_hash()),
             data: file.data,
         })
@@ -53,7 +53,7 @@ impl PageFiles {
 
     /// The names of all files.
     pub fn iter() -> impl Iterator<Item = Cow<'static, str>> {
-        let checkout = BUILT_BY_CARGO.is_empty().then(Checkout::iter);
+        let checkout = BUILT_BY_CARGO.is_empty().then(CheckoutFiles::iter);
         let built = BUILT_BY_CARGO.keys().copied().map(Cow::Borrowed);
         built.chain(checkout.into_iter().flatten())
     }
@@ -62,7 +62,7 @@ impl PageFiles {
 #[derive(RustEmbed)]
 #[folder = "../../client/web/dist"]
 #[allow_missing = true]
-struct Checkout;
+struct CheckoutFiles;
 
 /// The output of `build.rs`. A debug build embeds it too, because `cargo install` deletes its build folder.
 static BUILT_BY_CARGO: LazyLock<BTreeMap<&str, PageFile>> = LazyLock::new(|| {

@@ -38,8 +38,8 @@ struct Blockers {
     is_torn: bool,
     is_drained: bool,
     /// A drained node stands nevertheless while reports wait or no node leads. It may be the only one with the whole log.
-    is_needed: bool,
-    is_saving: bool,
+    is_needed_to_lead: bool,
+    is_saving_vote: bool,
     /// The term of the last saved vote, and when it was on disk.
     last_vote: Option<(u64, Instant)>,
     /// How many terms in a row have failed before that one.
@@ -63,9 +63,10 @@ impl Candidacy {
         self.blockers.send_modify(|it| it.is_drained = is_drained);
     }
 
-    pub(crate) fn set_needed(&self, is_needed: bool) {
-        let change =
-            |it: &mut Blockers| std::mem::replace(&mut it.is_needed, is_needed) != is_needed;
+    pub(crate) fn set_needed_to_lead(&self, is_needed_to_lead: bool) {
+        let change = |it: &mut Blockers| {
+            std::mem::replace(&mut it.is_needed_to_lead, is_needed_to_lead) != is_needed_to_lead
+        };
         self.blockers.send_if_modified(change);
     }
 
@@ -82,7 +83,7 @@ impl Candidacy {
     /// Runs `saving`, which puts `vote` on disk, and starts the pause after it.
     pub(crate) async fn while_saving<T>(&self, vote: &Vote, saving: impl Future<Output = T>) -> T {
         let (start, term) = (Instant::now(), vote.leader_id.term);
-        self.blockers.send_modify(|it| it.is_saving = true);
+        self.blockers.send_modify(|it| it.is_saving_vote = true);
         let saved = saving.await;
         self.blockers.send_modify(|it| {
             let min_term = self.config.election_max.saturating_mul(MIN_TERM_TIMEOUTS);
@@ -94,7 +95,7 @@ impl Candidacy {
                 Some(_) | None => 0,
             };
             it.pause = pause_after_vote(&self.config, start.elapsed(), it.failed_rounds);
-            (it.is_saving, it.last_vote) = (false, Some((term, Instant::now())));
+            (it.is_saving_vote, it.last_vote) = (false, Some((term, Instant::now())));
         });
         saved
     }
@@ -106,8 +107,9 @@ impl Candidacy {
             let current = *blockers.borrow_and_update();
             let resume_at = current.last_vote.map(|(_, at)| at + current.pause);
             let resume_at = resume_at.filter(|resume_at| *resume_at > Instant::now());
-            let is_barred =
-                current.is_torn || (current.is_drained && !current.is_needed) || current.is_saving;
+            let is_barred = current.is_torn
+                || (current.is_drained && !current.is_needed_to_lead)
+                || current.is_saving_vote;
             raft.runtime_config()
                 .elect(!is_barred && resume_at.is_none());
             // This cannot fail, because `self` owns the sender.

@@ -55,13 +55,13 @@ pub fn encode_with_level(command: Command, level: RuleLevel) -> Result<Bytes, Co
 }
 
 /// Encodes a command for headquarters.
-pub fn encode_headquarters(at: UnixMillis, work: Bytes) -> Result<Bytes, CodecError> {
-    encode_with(Command::note(at, Vec::new()), work, None)
+pub fn encode_headquarters(at: UnixMillis, json: Bytes) -> Result<Bytes, CodecError> {
+    encode_with(Command::note(at, Vec::new()), json, None)
 }
 
 fn encode_with(
     command: Command,
-    work: Bytes,
+    headquarters: Bytes,
     rule_level: Option<RuleLevel>,
 ) -> Result<Bytes, CodecError> {
     let act = match command.act {
@@ -74,7 +74,7 @@ fn encode_with(
     let message = log::Command {
         at_unix_ms: command.at.get(),
         act: Some(act),
-        work,
+        work: headquarters,
         rule_level: rule_level.unwrap_or_default().get(),
     };
     let bytes = message.encoded_len();
@@ -109,7 +109,7 @@ pub fn decode_entry(bytes: Bytes) -> Result<DecodedEntry, CodecError> {
             at: UnixMillis::new(message.at_unix_ms),
             act,
         },
-        headquarters: Some(message.work).filter(|work| !work.is_empty()),
+        headquarters: Some(message.work).filter(|json| !json.is_empty()),
         rule_level: Some(RuleLevel::new(message.rule_level))
             .filter(|level| *level > RuleLevel::FIRST),
     })

@@ -69,14 +69,14 @@ pub struct ReplicaConfig {
     /// Most entries in one append request.
     pub append_entries: u64,
     /// Most bytes of entries in one append request. A single larger entry is still sent.
-    pub append_bytes: usize,
+    pub max_append_bytes: usize,
     /// Most entries applied and written in one step.
     pub apply_entries: usize,
     /// How long a written step waits before it is announced. Zero except in tests, where it exposes
     /// code that pairs data read from the state with an announced position.
     pub announce_delay: Duration,
     /// Most proposals waiting to be written to the log. If the queue is full, proposing waits.
-    pub queue: u64,
+    pub max_queued_proposals: u64,
     /// A snapshot is made after this many entries.
     pub snapshot_every: u64,
     /// Entries kept although a snapshot covers them, so that a node can catch up from the log after
@@ -111,10 +111,10 @@ impl ReplicaConfig {
             transfer_deadline: Duration::from_secs(5),
             membership_deadline: Duration::from_secs(10),
             append_entries: 1024,
-            append_bytes: 1024 * 1024,
+            max_append_bytes: 1024 * 1024,
             apply_entries: 128,
             announce_delay: Duration::ZERO,
-            queue: 8192,
+            max_queued_proposals: 8192,
             snapshot_every: 20_000,
             keep_entries: 20_000,
             snapshot_behind: 60_000,
@@ -136,7 +136,7 @@ impl ReplicaConfig {
             install_snapshot_timeout: milliseconds(self.snapshot_deadline),
             max_payload_entries: self.append_entries,
             max_append_entries: Some(4096),
-            api_channel_size: Some(self.queue),
+            api_channel_size: Some(self.max_queued_proposals),
             api_batch_capacity: Some(4096),
             api_batch_linger_ms: Some(0),
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_every),

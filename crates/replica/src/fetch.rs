@@ -45,7 +45,7 @@ pub async fn fetch_missing_state<L: Log, S: State, T: Transport>(
     state: &Arc<S>,
     transport: &T,
 ) -> Result<Option<u64>, Error> {
-    let Some(needed) = missing_entry(log, &**state)? else {
+    let Some(last_purged) = missing_entry(log, &**state)? else {
         return Ok(None);
     };
     let peers = other_members(log, config.ordinal)?;
@@ -53,12 +53,12 @@ pub async fn fetch_missing_state<L: Log, S: State, T: Transport>(
         what: format!(
             "it ends before the log begins, which is after index {}, and the log names no members \
              to fetch a snapshot from",
-            needed.index
+            last_purged.index
         ),
     })?;
     for (ordinal, node) in peers {
         let peer = transport.peer(ordinal, &node, Lane::Bulk);
-        match fetch(config, log, state, &peer, needed).await {
+        match fetch(config, log, state, &peer, last_purged).await {
             Ok(last) => {
                 tracing::info!(from = ordinal, index = last.index, "a snapshot was fetched");
                 return Ok(Some(ordinal));
@@ -136,14 +136,14 @@ async fn fetch<L: Log, S: State>(
     log: &L,
     state: &Arc<S>,
     peer: &impl Peer,
-    needed: LogId,
+    last_purged: LogId,
 ) -> Result<LogId, FetchFailure> {
     let request = raft::FetchSnapshotRequest {
-        reach: needed.index,
+        reach: last_purged.index,
     };
     let receiving = async {
         let frames = peer.fetch_snapshot(request).await?;
-        let check = |header| snapshot::check_fetched(header, needed);
+        let check = |header| snapshot::check_fetched(header, last_purged);
         let received = snapshot::receive(Arc::clone(state), config.blocking, frames, check);
         Ok::<_, FetchFailure>(received.await?)
     };
@@ -152,7 +152,9 @@ async fn fetch<L: Log, S: State>(
         .unwrap_or_else(|_| Err(FetchFailure::Peer("it took too long".to_owned())))?;
     let (last, image) = (received.header, received.image);
     let fatal = |error| FetchFailure::Local(Error::fatal(error));
-    drop_contradicted(config, log, last).await.map_err(fatal)?;
+    truncate_conflicting(config, log, last)
+        .await
+        .map_err(fatal)?;
     let state = Arc::clone(state);
     let installing = config.blocking.run(move || state.install(image));
     installing.await.map_err(fatal)?;
@@ -162,7 +164,11 @@ async fn fetch<L: Log, S: State>(
 /// Truncates the log if it has another entry at the position of `last`, which is committed. This
 /// happens before the snapshot is installed, because a node whose state and log contradict each
 /// other would not start. The dropped entries were never committed.
-async fn drop_contradicted<L: Log>(config: &ReplicaConfig, log: &L, last: LogId) -> io::Result<()> {
+async fn truncate_conflicting<L: Log>(
+    config: &ReplicaConfig,
+    log: &L,
+    last: LogId,
+) -> io::Result<()> {
     let range = last.index..last.index.saturating_add(1);
     let records = log.read(range, usize::MAX).await?;
     let Some(record) = records.into_iter().next() else {

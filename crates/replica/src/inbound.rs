@@ -23,7 +23,7 @@ use crate::interfaces::State;
 use crate::links::{self, Links};
 use crate::membership;
 use crate::mutex::lock;
-use crate::seeds::Seeds;
+use crate::seeded_rng::SeededRng;
 use crate::state_machine::Raft;
 use crate::torn_log::TornLogRecovery;
 use crate::types::{AppendEntries, LogId, Payload, Vote};
@@ -37,14 +37,14 @@ use crate::wire;
 pub struct Inbound<S: State> {
     raft: Raft<S>,
     state: Arc<S>,
-    seeds: Arc<Seeds>,
+    rng: Arc<SeededRng>,
     torn_log: Arc<TornLogRecovery>,
     watermark: Arc<DurableWatermark>,
     links: Arc<Links>,
     ordinal: u64,
     blocking: BlockingExecutor,
     snapshot_deadline: Duration,
-    receiving: Arc<IncomingSnapshots>,
+    incoming: Arc<IncomingSnapshots>,
 }
 
 impl<S: State> Clone for Inbound<S> {
@@ -52,14 +52,14 @@ impl<S: State> Clone for Inbound<S> {
         Self {
             raft: self.raft.clone(),
             state: Arc::clone(&self.state),
-            seeds: Arc::clone(&self.seeds),
+            rng: Arc::clone(&self.rng),
             torn_log: Arc::clone(&self.torn_log),
             watermark: Arc::clone(&self.watermark),
             links: Arc::clone(&self.links),
             ordinal: self.ordinal,
             blocking: self.blocking,
             snapshot_deadline: self.snapshot_deadline,
-            receiving: Arc::clone(&self.receiving),
+            incoming: Arc::clone(&self.incoming),
         }
     }
 }
@@ -68,7 +68,7 @@ impl<S: State> Inbound<S> {
     pub(crate) fn new(
         raft: &Raft<S>,
         state: &Arc<S>,
-        seeds: &Arc<Seeds>,
+        rng: &Arc<SeededRng>,
         torn_log: Arc<TornLogRecovery>,
         watermark: &Arc<DurableWatermark>,
         links: &Arc<Links>,
@@ -77,14 +77,14 @@ impl<S: State> Inbound<S> {
         Self {
             raft: raft.clone(),
             state: Arc::clone(state),
-            seeds: Arc::clone(seeds),
+            rng: Arc::clone(rng),
             torn_log,
             watermark: Arc::clone(watermark),
             links: Arc::clone(links),
             ordinal: config.ordinal,
             blocking: config.blocking,
             snapshot_deadline: config.snapshot_deadline,
-            receiving: Arc::default(),
+            incoming: Arc::default(),
         }
     }
 
@@ -102,7 +102,7 @@ impl<S: State> Inbound<S> {
         let request = wire::decode_vote_request(request, || self.own_vote())?;
         self.check_candidate(from, &request.vote)?;
         self.check_links(&request.vote)?;
-        let answer = self.seeds.scope(self.raft.vote(request)).await;
+        let answer = self.rng.run_seeded(self.raft.vote(request)).await;
         let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         Ok(wire::encode_vote_response(&answer))
     }
@@ -115,7 +115,7 @@ impl<S: State> Inbound<S> {
     ) -> Result<raft::VoteResponse, RefusedMessage> {
         let request = wire::decode_vote_request(request, || self.own_vote())?;
         self.check_candidate(from, &request.vote)?;
-        let answer = self.seeds.scope(self.raft.pre_vote(request)).await;
+        let answer = self.rng.run_seeded(self.raft.pre_vote(request)).await;
         let mut answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         // The caller still gets an answer, because a node with a torn log needs it before it can be probed.
         answer.vote_granted &= !self.links.ignores(from);
@@ -229,7 +229,7 @@ impl<S: State> Inbound<S> {
     ) -> impl Stream<Item = Result<raft::AppendResponse, RefusedMessage>> + Send + 'static {
         let raft = self.raft.clone();
         let open_stream = async move { raft.stream_append(requests).boxed() };
-        let open_stream = self.seeds.scope(open_stream);
+        let open_stream = self.rng.run_seeded(open_stream);
         stream::once(open_stream).flatten().map(|answer| {
             let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
             Ok(wire::encode_append_result(&answer))
@@ -249,7 +249,7 @@ impl<S: State> Inbound<S> {
             return Err(Invalid("an offer from a node that does not lead"));
         }
         let offer = self.raft.handle_transfer_leader(request);
-        let answer = self.seeds.scope(offer).await;
+        let answer = self.rng.run_seeded(offer).await;
         let answer = answer.map_err(|_| RefusedMessage::Stopped)?;
         Ok(wire::encode_transfer_result(answer))
     }

@@ -49,7 +49,7 @@ impl<S: State> Replica<S> {
 
     async fn hand_over(&self, target: u64, term: u64) -> Result<(), Error> {
         let (config, trigger) = (&self.inner.config, self.inner.raft.trigger());
-        let call = self.inner.seeds.scope(trigger.transfer_leader(target));
+        let call = self.inner.rng.run_seeded(trigger.transfer_leader(target));
         call.await.map_err(Error::fatal)?;
         let elected = async {
             let mut status = self.watch();

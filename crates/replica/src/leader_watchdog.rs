@@ -20,7 +20,7 @@ use tokio::time::{Instant, sleep};
 use self::complaint::Complaint;
 use crate::Replica;
 use crate::interfaces::State;
-use crate::link_report::{STALL_LIMIT, WorkStatus};
+use crate::link_report::{STALL_LIMIT, WatchdogStatus};
 use crate::mutex::lock;
 
 /// How often a node checks its work in one period of the probes.
@@ -51,8 +51,8 @@ pub fn test_entry() -> Command {
 #[derive(Debug, Default)]
 pub(crate) struct WatchdogState {
     has_unanswered_report: AtomicBool,
-    needs_test: AtomicBool,
-    has_passed_test: AtomicBool,
+    needs_leader_test: AtomicBool,
+    has_leader_passed: AtomicBool,
     complaint: Mutex<Complaint>,
 }
 
@@ -67,7 +67,11 @@ impl<S: State> Replica<S> {
     /// Judges the leader until the future is dropped. Run it on the threads that serve reports: if they stop, the other
     /// nodes learn that this one is unfit to lead.
     pub async fn judge_leader(&self, receipts: &impl ReceiptSource) {
-        join(self.watch_progress(receipts), self.run_tests(receipts)).await;
+        join(
+            self.watch_progress(receipts),
+            self.run_leader_tests(receipts),
+        )
+        .await;
     }
 
     /// Waits for a leader's answer to a report. If that takes long, all nodes begin to test the leader. `None` if
@@ -114,17 +118,17 @@ impl<S: State> Replica<S> {
         let (mut last_checkpoint, mut last_applied, mut stalled_checks) = (None, None, 0_u32);
         let mut leaderless_checks = 0_u32;
         loop {
-            let (map, checkpoint) = (links.map(), receipts.checkpoint_size());
+            let (link_map, checkpoint) = (links.map(), receipts.checkpoint_size());
             let (own_id, leader, term, committed, applied) =
                 self.read_status(|it| (it.ordinal, it.leader, it.term, it.committed, it.applied));
             let is_stalled = committed > applied && applied == last_applied;
             stalled_checks = stalled_checks.saturating_add(1) * u32::from(is_stalled);
-            let is_leaderless = leader.is_none_or(|leader| !map.is_linked(own_id, leader));
+            let is_leaderless = leader.is_none_or(|leader| !link_map.is_linked(own_id, leader));
             leaderless_checks = leaderless_checks.saturating_add(1) * u32::from(is_leaderless);
             let has_waiting_leaves = Some(self.applied_watch().borrow().tree_size) > checkpoint;
             let has_progress = checkpoint.is_none()
                 || checkpoint > last_checkpoint
-                || (watchdog.has_passed_test.load(Relaxed) && !has_waiting_leaves);
+                || (watchdog.has_leader_passed.load(Relaxed) && !has_waiting_leaves);
             (last_checkpoint, last_applied) = (checkpoint, applied);
             let is_waiting = watchdog
                 .has_unanswered_report
@@ -132,25 +136,25 @@ impl<S: State> Replica<S> {
             let mut complaint = *lock(&watchdog.complaint);
             if has_progress {
                 complaint.end();
-            } else if has_waiting_leaves || is_waiting || map.has_waiting_node() {
+            } else if has_waiting_leaves || is_waiting || link_map.has_waiting_node() {
                 complaint.waiting_since.get_or_insert_with(Instant::now);
             }
             // A node that is cut off or cannot apply does not know whether the leader works.
-            if is_stalled || map.is_cut_off(own_id) {
+            if is_stalled || link_map.is_cut_off(own_id) {
                 complaint.restart();
             }
             let max_wait = (period + links.flushes.delay().min(STALL_LIMIT)) * WAIT_PERIODS;
             let leader = leader.filter(|leader| *leader != own_id);
-            complaint.advance(interval, max_wait, (leader, term), map.deposed);
+            complaint.advance(interval, max_wait, (leader, term), link_map.deposed);
             *lock(&watchdog.complaint) = complaint;
-            let needs_test = complaint.waiting_since.is_some() && !has_waiting_leaves;
-            watchdog.needs_test.store(needs_test, Relaxed);
-            let is_needed =
+            let needs_leader_test = complaint.waiting_since.is_some() && !has_waiting_leaves;
+            watchdog.needs_leader_test.store(needs_leader_test, Relaxed);
+            let is_needed_to_lead =
                 self.checkpoint_wait() >= period * 2 || leaderless_checks > CHECKS_PER_PERIOD * 2;
-            self.inner.candidacy.set_needed(is_needed);
+            self.inner.candidacy.set_needed_to_lead(is_needed_to_lead);
             // A node that has stopped cosigning may lack checkpoints for good.
             let (can_lead, is_late) = (receipts.can_lead(), self.checkpoint_wait() >= period / 2);
-            links.set_work_status(WorkStatus {
+            links.set_watchdog_status(WatchdogStatus {
                 is_waiting: (is_waiting && !has_progress)
                     || (has_waiting_leaves && is_late && can_lead),
                 accused: complaint.accused,
@@ -161,19 +165,19 @@ impl<S: State> Replica<S> {
     }
 
     /// A test that has passed counts for one period, so that one node that always waits causes few entries.
-    async fn run_tests(&self, receipts: &impl ReceiptSource) {
+    async fn run_leader_tests(&self, receipts: &impl ReceiptSource) {
         let (watchdog, period) = (&self.inner.watchdog, self.inner.config.probe_period);
         loop {
             sleep(period / CHECKS_PER_PERIOD).await;
-            if !watchdog.needs_test.load(Relaxed) {
+            if !watchdog.needs_leader_test.load(Relaxed) {
                 continue;
             }
             let new_leader = self.until_leader_after(self.read_status(|status| status.term));
             let (testing, new_leader) = (pin!(receipts.test_leader()), pin!(new_leader));
             if let Either::Left((true, _)) = select(testing, new_leader).await {
-                watchdog.has_passed_test.store(true, Relaxed);
+                watchdog.has_leader_passed.store(true, Relaxed);
                 sleep(period).await;
-                watchdog.has_passed_test.store(false, Relaxed);
+                watchdog.has_leader_passed.store(false, Relaxed);
             }
         }
     }

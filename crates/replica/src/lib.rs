@@ -42,7 +42,7 @@ mod propose;
 mod read_index;
 mod recent_cache;
 mod recent_digests;
-mod seeds;
+mod seeded_rng;
 mod snapshot;
 mod state_machine;
 mod status;
@@ -99,7 +99,7 @@ use crate::log::LogStore;
 use crate::mutex::lock;
 use crate::network::Network;
 use crate::recent_digests::RecentDigests;
-use crate::seeds::Seeds;
+use crate::seeded_rng::SeededRng;
 use crate::state_machine::{Raft, StateMachine};
 use crate::torn_log::TornLogRecovery;
 use crate::trace::Event;
@@ -119,14 +119,14 @@ struct Inner<S: State> {
     state: Arc<S>,
     watermark: Arc<DurableWatermark>,
     digests: Arc<RecentDigests>,
-    seeds: Arc<Seeds>,
+    rng: Arc<SeededRng>,
     links: Arc<Links>,
     candidacy: Arc<Candidacy>,
     watchdog: WatchdogState,
     config: ReplicaConfig,
     inbound: Inbound<S>,
     status: watch::Receiver<ReplicaStatus>,
-    barriers: CoalescedReadIndex<Result<(), Error>>,
+    read_barriers: CoalescedReadIndex<Result<(), Error>>,
     /// Background tasks that end with consensus: the status reporter, the probes, the switch for
     /// elections, the task that saves
     /// the members in the log and, while the log is torn, its recovery.
@@ -165,7 +165,7 @@ impl<S: State> Replica<S> {
         let watermark = Arc::new(watermark_at_start(&config, &*log, &state).await?);
         let torn_log = Arc::new(TornLogRecovery::new(log.is_torn()));
         raft_config.enable_elect = !log.is_torn();
-        let seeds = Arc::new(Seeds::new(config.seed));
+        let rng = Arc::new(SeededRng::new(config.seed));
         let machine = StateMachine::new(Arc::clone(&state), Arc::clone(&watermark), &config);
         let digests = machine.digests();
         let mut store = LogStore::new(&log, &watermark, &torn_log, &config);
@@ -177,9 +177,9 @@ impl<S: State> Replica<S> {
         let network = Network::<T, S>::new(Arc::clone(&transport), &links, &config);
         let raft_config = Arc::new(raft_config);
         let building = Raft::new(config.ordinal, raft_config, network, store, machine);
-        let raft = seeds.scope(Box::pin(building)).await;
+        let raft = rng.run_seeded(Box::pin(building)).await;
         let raft = raft.map_err(Error::fatal)?;
-        let (status, reporter) = status::report(&raft, Arc::clone(&config.observer));
+        let (status, reporter) = status::spawn_reporter(&raft, Arc::clone(&config.observer));
         let probing = links::run(Arc::clone(&links), raft.clone(), Arc::clone(&transport));
         let mut tasks = vec![
             reporter,
@@ -195,19 +195,19 @@ impl<S: State> Replica<S> {
         }
         Ok(Self {
             inner: Arc::new(Inner {
-                inbound: Inbound::new(&raft, &state, &seeds, torn_log, &watermark, &links, &config),
+                inbound: Inbound::new(&raft, &state, &rng, torn_log, &watermark, &links, &config),
                 raft,
                 runtime: Handle::current(),
                 state,
                 watermark,
                 digests,
-                seeds,
+                rng,
                 links,
                 candidacy,
                 watchdog: WatchdogState::default(),
                 config,
                 status,
-                barriers: CoalescedReadIndex::default(),
+                read_barriers: CoalescedReadIndex::default(),
                 tasks: Mutex::new(tasks),
                 is_shutting_down: AtomicBool::new(false),
             }),
@@ -217,9 +217,9 @@ impl<S: State> Replica<S> {
     /// Creates the cluster with `nodes`, keyed by ordinal. Call it once, on one node, while all
     /// disks are empty.
     pub async fn initialize(&self, nodes: BTreeMap<u64, PeerNode>) -> Result<(), Error> {
-        membership::check_first(self.inner.config.ordinal, &nodes)?;
+        membership::check_initial(self.inner.config.ordinal, &nodes)?;
         let call = self.inner.raft.initialize(nodes);
-        match self.inner.seeds.scope(call).await {
+        match self.inner.rng.run_seeded(call).await {
             Ok(()) => Ok(()),
             Err(RaftError::APIError(error)) => Err(Error::invalid(error)),
             Err(RaftError::Fatal(fatal)) => Err(Error::fatal(fatal)),
@@ -229,7 +229,7 @@ impl<S: State> Replica<S> {
     /// Whether this node belongs to a cluster already.
     pub async fn is_initialized(&self) -> Result<bool, Error> {
         let call = self.inner.raft.is_initialized();
-        self.inner.seeds.scope(call).await.map_err(Error::fatal)
+        self.inner.rng.run_seeded(call).await.map_err(Error::fatal)
     }
 
     fn not_leader(&self, forward: &ForwardToLeader<TypeConfig>) -> Error {
@@ -247,7 +247,7 @@ impl<S: State> Replica<S> {
         // this future deeply, and compilers lay out only so many futures within each other.
         let read = Box::pin(
             self.inner
-                .barriers
+                .read_barriers
                 .join(async || self.ensure_linearizable().await),
         );
         let call = timeout(self.inner.config.proposal_deadline, read).await;
@@ -258,7 +258,7 @@ impl<S: State> Replica<S> {
 
     async fn ensure_linearizable(&self) -> Result<(), Error> {
         let read = self.inner.raft.ensure_linearizable(ReadPolicy::ReadIndex);
-        match self.inner.seeds.scope(read).await {
+        match self.inner.rng.run_seeded(read).await {
             Ok(_) => Ok(()),
             Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward))) => {
                 Err(self.not_leader(&forward))
@@ -276,7 +276,7 @@ impl<S: State> Replica<S> {
     pub async fn ping(&self) -> Result<(), Error> {
         self.is_initialized().await?;
         let call = self.inner.raft.with_state_machine(|_| Box::pin(async {}));
-        self.inner.seeds.scope(call).await.map_err(Error::fatal)
+        self.inner.rng.run_seeded(call).await.map_err(Error::fatal)
     }
 
     /// The replica's current status.
@@ -358,7 +358,7 @@ impl<S: State> Replica<S> {
     pub async fn snapshot(&self) -> Result<(), Error> {
         let trigger = self.inner.raft.trigger();
         let call = trigger.snapshot();
-        self.inner.seeds.scope(call).await.map_err(Error::fatal)
+        self.inner.rng.run_seeded(call).await.map_err(Error::fatal)
     }
 
     /// Requests the removal of log entries up to and including `last_index`, as far as the last snapshot
@@ -366,7 +366,7 @@ impl<S: State> Replica<S> {
     pub async fn purge_log(&self, last_index: u64) -> Result<(), Error> {
         let trigger = self.inner.raft.trigger();
         let call = trigger.purge_log(last_index);
-        self.inner.seeds.scope(call).await.map_err(Error::fatal)
+        self.inner.rng.run_seeded(call).await.map_err(Error::fatal)
     }
 
     /// How long a flush of the log has lately taken; zero if there was none.
@@ -468,7 +468,7 @@ async fn watermark_at_start<L: Log, S: State>(
     let state = Arc::clone(state);
     let syncing = config.blocking.run(move || {
         state.sync()?;
-        state_machine::progress(&*state)
+        state_machine::applied_position(&*state)
     });
     let durable = syncing.await.map_err(Error::fatal)?;
     let bounds = log.bounds().map_err(Error::fatal)?;

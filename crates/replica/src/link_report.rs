@@ -15,18 +15,18 @@ pub(crate) struct LinkReport {
     pub(crate) unreached: BTreeSet<u64>,
     /// The members whose probes to it fail, as they have told it.
     pub(crate) unreached_by: BTreeSet<u64>,
-    /// The members that have told it that they are not [able](Self::is_able).
-    pub(crate) unable: BTreeSet<u64>,
+    /// The members that have told it that they are not [able to vote](Self::can_vote).
+    pub(crate) unable_to_vote: BTreeSet<u64>,
     pub(crate) is_torn: bool,
     /// How long its disk has lately taken for a flush.
     pub(crate) flush_time: Duration,
     pub(crate) vote: Option<Vote>,
-    pub(crate) work: WorkStatus,
+    pub(crate) watchdog: WatchdogStatus,
 }
 
 /// What a node says about the work on reports.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct WorkStatus {
+pub(crate) struct WatchdogStatus {
     /// Whether a report waits there for the leader's answer or for a checkpoint.
     pub(crate) is_waiting: bool,
     /// The leader under which it has waited too long for a checkpoint.

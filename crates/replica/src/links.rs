@@ -22,7 +22,7 @@ pub use self::map::LinkMap;
 pub(crate) use self::probes::{own_probe, run};
 use crate::config::ReplicaConfig;
 use crate::flush_times::FlushTimes;
-use crate::link_report::{LinkReport, WorkStatus};
+use crate::link_report::{LinkReport, WatchdogStatus};
 use crate::mutex::lock;
 use crate::torn_log::TornLogRecovery;
 use crate::types::Membership;
@@ -52,7 +52,7 @@ struct LinkState {
     /// The last report of each node, and when it came.
     peer_reports: BTreeMap<u64, (LinkReport, Instant)>,
     /// What this node has last said about its work, and when.
-    work: Option<(WorkStatus, Instant)>,
+    watchdog: Option<(WatchdogStatus, Instant)>,
     is_drained: bool,
 }
 
@@ -96,8 +96,8 @@ impl Links {
 
     /// Tells the others about this node's work. If no such call follows in time, the threads that do the work have
     /// stopped, and this node counts as unfit.
-    pub(crate) fn set_work_status(&self, work: WorkStatus) {
-        self.update(|state| state.work = Some((work, Instant::now())));
+    pub(crate) fn set_watchdog_status(&self, watchdog: WatchdogStatus) {
+        self.update(|state| state.watchdog = Some((watchdog, Instant::now())));
     }
 
     pub(crate) fn set_drained(&self, is_drained: bool) {
@@ -153,7 +153,12 @@ impl Links {
         let old_map = self.map.send_replace(Arc::clone(&map));
         let summary = |map: &LinkMap| {
             let own = map.report(self.ordinal).cloned().unwrap_or_default();
-            (own.unreached, own.unreached_by, own.unable, own.work)
+            (
+                own.unreached,
+                own.unreached_by,
+                own.unable_to_vote,
+                own.watchdog,
+            )
         };
         if summary(&old_map) != summary(&map) {
             self.wakeup.send_replace(());
@@ -163,19 +168,19 @@ impl Links {
     fn own_report(&self, state: &LinkState) -> LinkReport {
         let unreached = state.failures.iter().filter(|(_, it)| **it >= MAX_FAILURES);
         let peer_reports = state.peer_reports.iter();
-        let unable = peer_reports.clone().filter(|(_, (it, _))| !it.can_vote());
+        let unable_to_vote = peer_reports.clone().filter(|(_, (it, _))| !it.can_vote());
         let unreached_by = peer_reports.filter(|(_, (it, _))| it.unreached.contains(&self.ordinal));
-        let mut work = match state.work {
-            Some((_, at)) if at.elapsed() > self.period.saturating_mul(2) => WorkStatus {
+        let mut watchdog = match state.watchdog {
+            Some((_, at)) if at.elapsed() > self.period.saturating_mul(2) => WatchdogStatus {
                 cannot_lead: true,
-                ..WorkStatus::default()
+                ..WatchdogStatus::default()
             },
-            work => work.map(|(work, _)| work).unwrap_or_default(),
+            watchdog => watchdog.map(|(watchdog, _)| watchdog).unwrap_or_default(),
         };
-        work.cannot_lead |= state.is_drained;
+        watchdog.cannot_lead |= state.is_drained;
         LinkReport {
-            work,
-            unable: unable.map(|(node, _)| *node).collect(),
+            watchdog,
+            unable_to_vote: unable_to_vote.map(|(node, _)| *node).collect(),
             unreached: unreached.map(|(node, _)| *node).collect(),
             unreached_by: unreached_by.map(|(node, _)| *node).collect(),
             is_torn: self.torn_log.is_torn(),

@@ -30,7 +30,7 @@ pub(crate) struct LogStore<L> {
     pub(crate) flushes: Arc<FlushTimes>,
     pub(crate) candidacy: Arc<Candidacy>,
     /// Most bytes read for one append request.
-    append_bytes: usize,
+    max_append_bytes: usize,
     observer: Arc<dyn Observer>,
 }
 
@@ -42,7 +42,7 @@ impl<L> Clone for LogStore<L> {
             torn_log: Arc::clone(&self.torn_log),
             flushes: Arc::clone(&self.flushes),
             candidacy: Arc::clone(&self.candidacy),
-            append_bytes: self.append_bytes,
+            max_append_bytes: self.max_append_bytes,
             observer: Arc::clone(&self.observer),
         }
     }
@@ -61,7 +61,7 @@ impl<L: Log> LogStore<L> {
             torn_log: Arc::clone(torn_log),
             flushes: Arc::default(),
             candidacy: Arc::new(Candidacy::new(config, torn_log.is_torn())),
-            append_bytes: config.append_bytes,
+            max_append_bytes: config.max_append_bytes,
             observer: Arc::clone(&config.observer),
         }
     }
@@ -89,7 +89,7 @@ impl<L: Log> LogStore<L> {
         let mut entries = Vec::new();
         let mut next = range.start;
         loop {
-            let chunk = self.entries(next..range.end, self.append_bytes).await?;
+            let chunk = self.entries(next..range.end, self.max_append_bytes).await?;
             let Some(last) = chunk.last() else {
                 return Ok(entries);
             };
@@ -145,7 +145,7 @@ impl<L: Log> RaftLogReader<TypeConfig> for LogStore<L> {
         let chunks = stream::try_unfold(half_open(&range).start, move |next| {
             let log = log.clone();
             async move {
-                let chunk = log.entries(next..end, log.append_bytes).await?;
+                let chunk = log.entries(next..end, log.max_append_bytes).await?;
                 let last = chunk.last().map(|entry| entry.log_id.index);
                 Ok::<_, io::Error>(last.map(|last| (chunk, last.saturating_add(1))))
             }
@@ -156,7 +156,7 @@ impl<L: Log> RaftLogReader<TypeConfig> for LogStore<L> {
     }
 
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {
-        self.entries(start..end, self.append_bytes).await
+        self.entries(start..end, self.max_append_bytes).await
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {

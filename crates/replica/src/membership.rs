@@ -34,7 +34,7 @@ impl From<&Membership> for Members {
 
 /// Checks the first membership of a cluster: `ordinal` must be a member, the number of voters odd,
 /// and no name or peer address may occur twice.
-pub(crate) fn check_first(ordinal: u64, nodes: &BTreeMap<u64, PeerNode>) -> Result<(), Error> {
+pub(crate) fn check_initial(ordinal: u64, nodes: &BTreeMap<u64, PeerNode>) -> Result<(), Error> {
     if !nodes.contains_key(&ordinal) {
         return Err(Error::invalid("this node is not among the first members"));
     }
@@ -70,7 +70,7 @@ pub(crate) fn find_problem(membership: &Membership) -> Option<&'static str> {
 mod tests {
     use std::collections::BTreeMap;
 
-    use super::{PeerNode, check_first};
+    use super::{PeerNode, check_initial};
 
     fn nodes(count: u64) -> BTreeMap<u64, PeerNode> {
         (1..=count)
@@ -88,7 +88,7 @@ mod tests {
 
     #[test]
     fn three_nodes_with_addresses_of_their_own_may_begin() {
-        check_first(2, &nodes(3)).unwrap();
+        check_initial(2, &nodes(3)).unwrap();
     }
 
     #[test]
@@ -104,7 +104,7 @@ mod tests {
             (1, shared),
             (1, nameless),
         ] {
-            assert!(check_first(ordinal, &nodes).is_err(), "{nodes:?}");
+            assert!(check_initial(ordinal, &nodes).is_err(), "{nodes:?}");
         }
     }
 }

@@ -39,7 +39,7 @@ impl<S: State> Replica<S> {
     /// votes and entries.
     pub async fn add_learner(
         &self,
-        expected: u64,
+        expected_index: u64,
         ordinal: u64,
         node: PeerNode,
     ) -> Result<(), Error> {
@@ -62,7 +62,7 @@ impl<S: State> Replica<S> {
             return Err(Error::Invalid { what });
         }
         let change = ChangeMembers::AddNodes(BTreeMap::from([(ordinal, node)]));
-        self.change(expected, change, true).await
+        self.change(expected_index, change, true).await
     }
 
     /// Makes exactly `voters` the voters, in one joint step. Each must be a member. `former`
@@ -70,7 +70,7 @@ impl<S: State> Replica<S> {
     /// stopped between its two entries.
     pub async fn change_voters(
         &self,
-        expected: u64,
+        expected_index: u64,
         voters: BTreeSet<u64>,
         former: FormerVoter,
     ) -> Result<(), Error> {
@@ -79,49 +79,51 @@ impl<S: State> Replica<S> {
             return Ok(());
         }
         let change = ChangeMembers::ReplaceAllVoters(voters);
-        let retain = former == FormerVoter::KeepAsLearner;
-        self.change(expected, change, retain).await
+        let keep_as_learner = former == FormerVoter::KeepAsLearner;
+        self.change(expected_index, change, keep_as_learner).await
     }
 
     /// Removes a node without a vote.
-    pub async fn remove_learner(&self, expected: u64, ordinal: u64) -> Result<(), Error> {
+    pub async fn remove_learner(&self, expected_index: u64, ordinal: u64) -> Result<(), Error> {
         let status = self.leader_status()?;
         if !status.members.nodes.contains_key(&ordinal) {
             return Ok(());
         }
         let change = ChangeMembers::RemoveNodes(BTreeSet::from([ordinal]));
-        self.change(expected, change, true).await
+        self.change(expected_index, change, true).await
     }
 
     /// Sets whether this node stands for election when it has no leader. Turn this off before you
     /// stop the node. It is then not handed the lead either, and stands only if reports wait.
-    pub fn set_electable(&self, is_candidate: bool) {
-        self.inner.candidacy.set_drained(!is_candidate);
-        self.inner.links.set_drained(!is_candidate);
+    pub fn set_electable(&self, is_electable: bool) {
+        self.inner.candidacy.set_drained(!is_electable);
+        self.inner.links.set_drained(!is_electable);
     }
 
     async fn change(
         &self,
-        expected: u64,
+        expected_index: u64,
         change: ChangeMembers<u64, PeerNode>,
-        retain: bool,
+        keep_as_learner: bool,
     ) -> Result<(), Error> {
         let raft = &self.inner.raft;
         let last_change = || *raft.metrics().borrow_watched().membership_config.log_id();
-        let overtaken = |found: Option<LogId>| Error::MembershipChanged {
-            expected,
+        let changed_error = |found: Option<LogId>| Error::MembershipChanged {
+            expected: expected_index,
             found: found.map_or(0, |found| found.index),
         };
         let current = last_change();
-        let Some(position) = current.filter(|current| current.index == expected) else {
-            return Err(overtaken(current));
+        let Some(position) = current.filter(|current| current.index == expected_index) else {
+            return Err(changed_error(current));
         };
-        let guard = Precondition::LastMembershipLogId {
+        let precondition = Precondition::LastMembershipLogId {
             last_membership_log_id: Some(position),
         };
         let request = Box::pin(async {
             self.wait_for_first_commit().await;
-            let propose = || raft.change_membership_if(change.clone(), retain, [guard.clone()]);
+            let propose = || {
+                raft.change_membership_if(change.clone(), keep_as_learner, [precondition.clone()])
+            };
             self.write(propose).await
         });
         let Ok(result) = timeout(self.inner.config.membership_deadline, request).await else {
@@ -135,7 +137,7 @@ impl<S: State> Replica<S> {
             Err(RaftError::APIError(
                 ClientWriteError::PreconditionFailed(_)
                 | ClientWriteError::ChangeMembershipError(ChangeMembershipError::InProgress(_)),
-            )) => Err(overtaken(last_change())),
+            )) => Err(changed_error(last_change())),
             Err(RaftError::APIError(ClientWriteError::ChangeMembershipError(
                 ChangeMembershipError::UncommittedLeaderLog(_),
             ))) => Err(Error::Unavailable {

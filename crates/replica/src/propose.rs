@@ -46,9 +46,9 @@ impl<S: State> Replica<S> {
     }
 
     /// Proposes a command for headquarters, which is JSON of crate [`headquarters`].
-    pub async fn propose_headquarters(&self, at: UnixMillis, work: Bytes) -> Result<Answer, Error> {
+    pub async fn propose_headquarters(&self, at: UnixMillis, json: Bytes) -> Result<Answer, Error> {
         match self
-            .propose_bytes(codec::encode_headquarters(at, work))
+            .propose_bytes(codec::encode_headquarters(at, json))
             .await?
         {
             Reply::Headquarters(answer) => Ok(answer),
@@ -94,12 +94,12 @@ impl<S: State> Replica<S> {
     where
         F: Future<Output = WriteResult>,
     {
-        match self.inner.seeds.scope(propose()).await {
+        match self.inner.rng.run_seeded(propose()).await {
             Err(RaftError::APIError(ClientWriteError::ForwardToLeader(forward)))
                 if forward.reason == ForwardReason::LeaseExpired =>
             {
                 self.wait_for_quorum().await;
-                self.inner.seeds.scope(propose()).await
+                self.inner.rng.run_seeded(propose()).await
             }
             result => result,
         }

@@ -67,7 +67,7 @@ pub(crate) fn frames<I: Image>(
         image,
         blocking,
         files: Vec::new().into_iter(),
-        sent: 0,
+        files_sent: 0,
         stage: Stage::Header(header),
     };
     stream::unfold((sender, failure), |(mut sender, failure)| async move {
@@ -89,7 +89,7 @@ struct SnapshotSender<I> {
     /// The files that have not begun.
     files: std::vec::IntoIter<ImageFile>,
     /// How many files have ended.
-    sent: u32,
+    files_sent: u32,
     stage: Stage,
 }
 
@@ -114,7 +114,9 @@ impl<I: Image> SnapshotSender<I> {
             }
             Stage::BetweenFiles => {
                 let Some(file) = self.files.next() else {
-                    return Ok(Some(Frame::End(SnapshotEnd { files: self.sent })));
+                    return Ok(Some(Frame::End(SnapshotEnd {
+                        files: self.files_sent,
+                    })));
                 };
                 let frame = Frame::File(FileStart {
                     name: file.name.clone(),
@@ -125,7 +127,7 @@ impl<I: Image> SnapshotSender<I> {
             }
             Stage::InFile(file, offset, mut hash) => {
                 if offset == file.bytes {
-                    self.sent = self.sent.saturating_add(1);
+                    self.files_sent = self.files_sent.saturating_add(1);
                     self.stage = Stage::BetweenFiles;
                     let sha256 = Bytes::copy_from_slice(&hash.finalize());
                     return Ok(Some(Frame::FileEnd(FileEnd { sha256 })));

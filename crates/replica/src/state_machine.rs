@@ -133,9 +133,9 @@ fn apply<S: State>(state: &S, entries: Vec<Entry>) -> io::Result<Step> {
                 }
                 match entry.headquarters {
                     None => Reply::Outcome(outcome),
-                    Some(work) => {
+                    Some(json) => {
                         let (answer, changes) =
-                            headquarters::apply(&overlay, &work).map_err(io::Error::other)?;
+                            headquarters::apply(&overlay, &json).map_err(io::Error::other)?;
                         overlay.absorb(changes);
                         Reply::Headquarters(answer)
                     }
@@ -185,7 +185,7 @@ pub(crate) fn read_position(label: Option<Bytes>) -> io::Result<SnapshotMeta> {
 }
 
 /// Position and tree size of `state`.
-pub(crate) fn progress<S: State>(state: &S) -> io::Result<AppliedPosition> {
+pub(crate) fn applied_position<S: State>(state: &S) -> io::Result<AppliedPosition> {
     let applied = last_applied(state)?;
     Ok(AppliedPosition {
         log_index: applied.last_log_id.map(|log_id| log_id.index),
@@ -245,14 +245,14 @@ impl<S: State> RaftStateMachine<TypeConfig> for StateMachine<S> {
         let state = Arc::clone(&self.state);
         let installing = self.blocking.run(move || {
             state.install(image)?;
-            progress(&*state)
+            applied_position(&*state)
         });
-        let progress = installing.await?;
-        if let Some(index) = progress.log_index {
-            let size = progress.tree_size;
+        let position = installing.await?;
+        if let Some(index) = position.log_index {
+            let size = position.tree_size;
             self.observer.on_event(&Event::Installed { index, size });
         }
-        self.watermark.record_installed(progress);
+        self.watermark.record_installed(position);
         Ok(())
     }
 

@@ -141,7 +141,7 @@ impl From<&Metrics> for ReplicaStatus {
 const REPORT_INTERVAL: Duration = Duration::from_millis(10);
 
 /// Reports the status of a running replica until it stops.
-pub(crate) fn report<S: State>(
+pub(crate) fn spawn_reporter<S: State>(
     raft: &Raft<S>,
     observer: Arc<dyn Observer>,
 ) -> (watch::Receiver<ReplicaStatus>, JoinHandle<()>) {

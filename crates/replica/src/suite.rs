@@ -19,7 +19,7 @@ use crate::config::ReplicaConfig;
 use crate::interfaces::{Bounds, FlushCallback, Log, MetaKey, Position, Record, State};
 use crate::log::LogStore;
 use crate::rocks::{RocksLog, RocksState};
-use crate::seeds::Seeds;
+use crate::seeded_rng::SeededRng;
 use crate::state_machine::StateMachine;
 use crate::torn_log::TornLogRecovery;
 use crate::types::TypeConfig;
@@ -169,11 +169,11 @@ pub(crate) fn open(path: &Path) -> (RocksLog, RocksState) {
 #[tokio::test(start_paused = true)]
 async fn the_suite_passes_on_the_simulated_disk() {
     let suite = Box::pin(Suite::test_all(Simulated));
-    Seeds::new(1).scope(suite).await.unwrap();
+    SeededRng::new(1).run_seeded(suite).await.unwrap();
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_suite_passes_on_rocksdb() {
     let suite = Box::pin(Suite::test_all(Rocks));
-    Seeds::new(1).scope(suite).await.unwrap();
+    SeededRng::new(1).run_seeded(suite).await.unwrap();
 }

@@ -136,12 +136,12 @@ impl Event {
     }
 
     /// Its numbers, with their names in the line. Missing numbers are left out.
-    fn numbers(&self) -> Vec<(&'static str, u64)> {
+    fn fields(&self) -> Vec<(&'static str, u64)> {
         let optional = |name, number: Option<u64>| number.map(|number| (name, number));
         match *self {
             Self::Started { applied, last } => {
-                let numbers = [optional("applied", applied), optional("last", last)];
-                numbers.into_iter().flatten().collect()
+                let fields = [optional("applied", applied), optional("last", last)];
+                fields.into_iter().flatten().collect()
             }
             Self::Voted {
                 term,
@@ -176,7 +176,7 @@ impl Event {
         let name = self.name();
         let mut line =
             format!(r#"{{"at":{at},"node":{node},"incarnation":{incarnation},"event":"{name}""#);
-        for (name, number) in self.numbers() {
+        for (name, number) in self.fields() {
             // Writing to a string does not fail.
             let _ = write!(line, r#","{name}":{number}"#);
         }

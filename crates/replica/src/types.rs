@@ -16,7 +16,7 @@ openraft::declare_raft_types!(
     /// A command is opaque bytes here; the reply is the ledger's outcome. Randomness (election
     /// timers) comes from the seed in [`ReplicaConfig`](crate::ReplicaConfig), so that a
     /// simulation can repeat a run; every entry into openraft therefore goes through
-    /// [`Seeds::scope`](crate::seeds::Seeds::scope).
+    /// [`SeededRng::run_seeded`](crate::seeded_rng::SeededRng::run_seeded).
     pub(crate) TypeConfig:
         D = CommandBytes,
         R = Reply,

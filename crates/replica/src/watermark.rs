@@ -122,14 +122,14 @@ impl DurableWatermark {
     }
 
     /// Records that a snapshot has replaced the state, and that its files are synced.
-    pub(crate) fn record_installed(&self, progress: AppliedPosition) {
+    pub(crate) fn record_installed(&self, position: AppliedPosition) {
         let mut pending = self.lock();
         pending.sizes.clear();
-        pending.flushed = pending.flushed.max(progress.log_index);
+        pending.flushed = pending.flushed.max(position.log_index);
         self.notify_durable(&pending);
         drop(pending);
-        self.raise_durable_size(progress.tree_size);
-        self.applied.send_replace(progress);
+        self.raise_durable_size(position.tree_size);
+        self.applied.send_replace(position);
     }
 
     /// Reports the new durable position to those who wait for it.

@@ -17,7 +17,7 @@ use proto::raft;
 
 use crate::config::milliseconds;
 use crate::error::RefusedMessage;
-use crate::link_report::{LinkReport, WorkStatus};
+use crate::link_report::{LinkReport, WatchdogStatus};
 use crate::membership::MAX_NODES;
 use crate::peer_node::PeerNode;
 use crate::types::{
@@ -224,7 +224,7 @@ pub(crate) fn applied_from_bytes(bytes: Bytes) -> Decoded<SnapshotMeta> {
 }
 
 /// Whether the release that wrote this position applies commands of headquarters.
-pub(crate) fn applied_with_work(bytes: Bytes) -> bool {
+pub(crate) fn applies_headquarters(bytes: Bytes) -> bool {
     decode::<raft::Applied>(bytes).is_ok_and(|applied| applied.work)
 }
 
@@ -252,15 +252,15 @@ pub(crate) fn decode_append(request: raft::AppendRequest) -> Decoded<AppendEntri
 }
 
 pub(crate) fn encode_append_result(result: &AppendResult) -> raft::AppendResponse {
-    use raft::append_response::Result as Wire;
+    use raft::append_response::Result as WireResult;
     let result = match *result {
-        Ok(log_id) => Wire::Success(raft::LogIdOption {
+        Ok(log_id) => WireResult::Success(raft::LogIdOption {
             log_id: log_id.map(encode_log_id),
         }),
-        Err(AppendError::Conflict { log_id, .. }) => Wire::Conflict(raft::Conflict {
+        Err(AppendError::Conflict { log_id, .. }) => WireResult::Conflict(raft::Conflict {
             previous: Some(encode_log_id(log_id)),
         }),
-        Err(AppendError::HigherVote(vote)) => Wire::HigherVote(encode_vote(&vote)),
+        Err(AppendError::HigherVote(vote)) => WireResult::HigherVote(encode_vote(&vote)),
     };
     raft::AppendResponse {
         result: Some(result),
@@ -268,15 +268,15 @@ pub(crate) fn encode_append_result(result: &AppendResult) -> raft::AppendRespons
 }
 
 pub(crate) fn decode_append_result(response: raft::AppendResponse) -> Decoded<AppendResult> {
-    use raft::append_response::Result as Wire;
+    use raft::append_response::Result as WireResult;
     Ok(match response.result.ok_or(Unreadable("no result"))? {
-        Wire::Success(success) => Ok(decode_optional_id(success.log_id)?),
-        Wire::Conflict(conflict) => {
+        WireResult::Success(success) => Ok(decode_optional_id(success.log_id)?),
+        WireResult::Conflict(conflict) => {
             let missing = Unreadable("a conflict without position");
             let previous = conflict.previous.ok_or(missing)?;
             Err(conflict_at(decode_log_id(previous)?))
         }
-        Wire::HigherVote(vote) => Err(AppendError::HigherVote(decode_vote(Some(vote))?)),
+        WireResult::HigherVote(vote) => Err(AppendError::HigherVote(decode_vote(Some(vote))?)),
     })
 }
 
@@ -394,13 +394,13 @@ pub(crate) fn encode_report(report: &LinkReport, padding: Bytes) -> raft::LinkRe
     raft::LinkReport {
         unreached: report.unreached.iter().copied().collect(),
         unreached_by: report.unreached_by.iter().copied().collect(),
-        unable: report.unable.iter().copied().collect(),
+        unable: report.unable_to_vote.iter().copied().collect(),
         torn_log: report.is_torn,
         flush_ms: milliseconds(report.flush_time),
         vote: report.vote.as_ref().map(encode_vote),
-        waiting: report.work.is_waiting,
-        accused: report.work.accused.unwrap_or_default(),
-        unfit: report.work.cannot_lead,
+        waiting: report.watchdog.is_waiting,
+        accused: report.watchdog.accused.unwrap_or_default(),
+        unfit: report.watchdog.cannot_lead,
         padding,
     }
 }
@@ -409,11 +409,11 @@ pub(crate) fn decode_report(report: raft::LinkReport) -> LinkReport {
     LinkReport {
         unreached: report.unreached.into_iter().take(MAX_NODES).collect(),
         unreached_by: report.unreached_by.into_iter().take(MAX_NODES).collect(),
-        unable: report.unable.into_iter().take(MAX_NODES).collect(),
+        unable_to_vote: report.unable.into_iter().take(MAX_NODES).collect(),
         is_torn: report.torn_log,
         flush_time: Duration::from_millis(report.flush_ms),
         vote: decode_vote(report.vote).ok(),
-        work: WorkStatus {
+        watchdog: WatchdogStatus {
             is_waiting: report.waiting,
             accused: Some(report.accused).filter(|ordinal| *ordinal != 0),
             cannot_lead: report.unfit,

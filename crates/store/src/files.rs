@@ -56,8 +56,8 @@ impl DurableFile {
                 "restore this file from the copy it was made from, or bring the node back as a new member",
             )
         };
-        let sealed = String::from_utf8(bytes).map_err(|_| damaged("it is not text"))?;
-        let Some(text) = strip_check_line(&sealed) else {
+        let contents = String::from_utf8(bytes).map_err(|_| damaged("it is not text"))?;
+        let Some(text) = strip_check_line(&contents) else {
             return Err(damaged("its check line does not match the lines before it"));
         };
         fsync(&self.path)?;
@@ -87,7 +87,7 @@ impl DurableFile {
     /// written over it, which takes one flush instead of two and a rename. Both fit into one sector, which a disk
     /// writes completely or not at all. If a disk does not, the file is reported as damaged.
     pub fn overwrite_checksummed(&self, text: &str) -> Result<(), Error> {
-        let sealed = format!("{text}{}", check_line(text));
+        let contents = format!("{text}{}", check_line(text));
         let file = match OpenOptions::new().write(true).open(&self.path) {
             Ok(file) => file,
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
@@ -97,10 +97,10 @@ impl DurableFile {
         };
         let length = file.metadata().map(|metadata| metadata.len());
         let length = length.map_err(|error| Error::file("read", &self.path, error))?;
-        if sealed.len() > SECTOR_BYTES || u64::try_from(sealed.len()) != Ok(length) {
+        if contents.len() > SECTOR_BYTES || u64::try_from(contents.len()) != Ok(length) {
             return self.replace_checksummed(text);
         }
-        file.write_all_at(sealed.as_bytes(), 0)
+        file.write_all_at(contents.as_bytes(), 0)
             .map_err(|error| Error::file("write", &self.path, error))?;
         file.sync_data()
             .map_err(|error| Error::file("fsync", &self.path, error))
@@ -195,10 +195,10 @@ fn check_line(text: &str) -> String {
 }
 
 /// The lines before the `check` line, if that line exists and matches.
-fn strip_check_line(sealed: &str) -> Option<&str> {
-    let (lines, _) = sealed.strip_suffix('\n')?.rsplit_once('\n')?;
-    let text = sealed.get(..lines.len().checked_add(1)?)?;
-    (sealed.strip_prefix(text)? == check_line(text)).then_some(text)
+fn strip_check_line(contents: &str) -> Option<&str> {
+    let (lines, _) = contents.strip_suffix('\n')?.rsplit_once('\n')?;
+    let text = contents.get(..lines.len().checked_add(1)?)?;
+    (contents.strip_prefix(text)? == check_line(text)).then_some(text)
 }
 
 #[cfg(test)]

@@ -47,7 +47,7 @@ impl BlockCache {
         }
     }
 
-    fn table(&self) -> BlockBasedOptions {
+    fn table_options(&self) -> BlockBasedOptions {
         let mut table = BlockBasedOptions::default();
         table.set_block_cache(&self.blocks);
         // They count towards the cache's size, which is therefore the limit.
@@ -91,7 +91,7 @@ pub(crate) fn log(
     options.set_level_zero_slowdown_writes_trigger(64);
     options.set_level_zero_stop_writes_trigger(128);
     options.set_recycle_log_file_num(0);
-    options.set_block_based_table_factory(&cache.table());
+    options.set_block_based_table_factory(&cache.table_options());
     Ok(options)
 }
 
@@ -104,7 +104,7 @@ pub(crate) fn state(cache: &BlockCache, create: bool) -> Options {
     options.set_write_buffer_size(STATE_BUFFER_BYTES);
     options.set_max_write_buffer_number(2);
     options.set_compression_type(DBCompressionType::Lz4);
-    let mut table = cache.table();
+    let mut table = cache.table_options();
     // Ten bits a key cause one needless block read in a hundred lookups of missing keys. Most
     // lookups for a new report are for keys that do not exist yet.
     table.set_bloom_filter(10.0, false);

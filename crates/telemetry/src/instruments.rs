@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use prometheus::core::Collector;
 use prometheus::{
-    Gauge as Float, Histogram, HistogramOpts, IntCounter, IntCounterVec, IntGauge, IntGaugeVec,
-    Opts, Registry,
+    Gauge as FloatGauge, Histogram, HistogramOpts, IntCounter, IntCounterVec, IntGauge,
+    IntGaugeVec, Opts, Registry,
 };
 
 use crate::error::MetricsError;
@@ -32,7 +32,7 @@ pub struct Gauge(IntGauge);
 
 /// The current value of a duration or a time, in seconds.
 #[derive(Debug, Clone)]
-pub struct DurationGauge(Float);
+pub struct DurationGauge(FloatGauge);
 
 /// A distribution of durations.
 #[derive(Debug, Clone)]
@@ -157,8 +157,13 @@ impl Builder<'_> {
         self.register(IntGauge::new(name, help)).map(Gauge)
     }
 
-    pub(crate) fn seconds(&self, name: &str, help: &str) -> Result<DurationGauge, MetricsError> {
-        self.register(Float::new(name, help)).map(DurationGauge)
+    pub(crate) fn duration_gauge(
+        &self,
+        name: &str,
+        help: &str,
+    ) -> Result<DurationGauge, MetricsError> {
+        self.register(FloatGauge::new(name, help))
+            .map(DurationGauge)
     }
 
     pub(crate) fn timer(&self, name: &str, help: &str) -> Result<Timer, MetricsError> {

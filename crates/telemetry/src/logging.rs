@@ -87,33 +87,33 @@ pub fn init(
         journal: journal::is_journal(&io::stdout()),
         json: !is_text,
     };
-    let lines = if is_text {
-        as_text(io::stdout().is_terminal(), stream)
+    let line_layer = if is_text {
+        text_layer(io::stdout().is_terminal(), stream)
     } else {
-        as_json(stream)
+        json_layer(stream)
     };
-    let (subscriber, levels) = subscriber(filter, lines, traces);
+    let (subscriber, handle) = subscriber(filter, line_layer, traces);
     subscriber
         .try_init()
         .map_err(|_twice| LoggingError::AlreadyStarted)?;
-    Ok(levels)
+    Ok(handle)
 }
 
 type BoxedLayer = Box<dyn Layer<Registry> + Send + Sync>;
 
 fn subscriber(
     filter: EnvFilter,
-    lines: BoxedLayer,
+    line_layer: BoxedLayer,
     traces: Option<&Traces>,
 ) -> (impl SubscriberInitExt, FilterHandle) {
-    let (filter, levels) = reload::Layer::new(filter);
-    let mut layers = vec![lines.with_filter(filter).boxed()];
+    let (filter, handle) = reload::Layer::new(filter);
+    let mut layers = vec![line_layer.with_filter(filter).boxed()];
     layers.extend(traces.map(Traces::layer));
     let subscriber = tracing_subscriber::registry().with(layers);
-    (subscriber, FilterHandle(levels))
+    (subscriber, FilterHandle(handle))
 }
 
-fn as_text<M>(colours: bool, stream: M) -> BoxedLayer
+fn text_layer<M>(colours: bool, stream: M) -> BoxedLayer
 where
     M: for<'a> MakeWriter<'a> + Send + Sync + 'static,
 {
@@ -124,7 +124,7 @@ where
         .boxed()
 }
 
-fn as_json<M>(stream: M) -> BoxedLayer
+fn json_layer<M>(stream: M) -> BoxedLayer
 where
     M: for<'a> MakeWriter<'a> + Send + Sync + 'static,
 {
@@ -264,8 +264,8 @@ mod tests {
 
     #[test]
     fn a_peers_words_steer_no_terminal_and_forge_no_line() {
-        let text = shown(|log| as_text(false, log.stream(false, false)));
-        let json = shown(|log| as_json(log.stream(true, false)));
+        let text = shown(|log| text_layer(false, log.stream(false, false)));
+        let json = shown(|log| json_layer(log.stream(true, false)));
         for log in [&text, &json] {
             assert_eq!(log.matches('\n').count(), 1, "{log}");
             let line = log.trim_end_matches('\n');
@@ -284,9 +284,9 @@ mod tests {
             let log = Shown::default();
             let stream = log.stream(json, true);
             let lines = if json {
-                as_json(stream)
+                json_layer(stream)
             } else {
-                as_text(false, stream)
+                text_layer(false, stream)
             };
             let (subscriber, _levels) = subscriber(parse("debug").unwrap(), lines, None);
             let guard = subscriber.set_default();
@@ -307,7 +307,7 @@ mod tests {
 
     #[test]
     fn names_of_fields_are_coloured_on_a_terminal() {
-        let text = shown(|log| as_text(true, log.stream(false, false)));
+        let text = shown(|log| text_layer(true, log.stream(false, false)));
         assert!(text.contains("\u{1b}[3mpeer\u{1b}[0m"), "{text}");
         assert!(!text.contains("\u{1b}[2J"), "{text}");
     }
@@ -315,11 +315,11 @@ mod tests {
     #[test]
     fn another_level_holds_from_the_next_line_on() {
         let log = Shown::default();
-        let lines = as_text(false, log.stream(false, false));
-        let (subscriber, levels) = subscriber(parse("warn").unwrap(), lines, None);
+        let lines = text_layer(false, log.stream(false, false));
+        let (subscriber, handle) = subscriber(parse("warn").unwrap(), lines, None);
         let guard = subscriber.set_default();
         for (level, number) in [("warn", 1), ("info", 2), ("error", 3), ("loud=loud", 4)] {
-            assert_eq!(levels.set(level).is_ok(), number < 4);
+            assert_eq!(handle.set(level).is_ok(), number < 4);
             tracing::info!("line {number}");
         }
         drop(guard);

@@ -111,7 +111,7 @@ metrics! { |names|
         "By this node's clock, since when leaves wait and a witness signs nothing; 0 while none waits or where not leading.";
     witness_conflict: NamedGauge = named_gauge("tally_witness_conflict", "witness", names.witnesses),
         "1 while an outside witness reports that it has signed another history of this log.";
-    raft_quorum_ack_age: DurationGauge = seconds("tally_raft_quorum_ack_age_seconds"),
+    raft_quorum_ack_age: DurationGauge = duration_gauge("tally_raft_quorum_ack_age_seconds"),
         "Since a majority last acknowledged this leader; 0 on the others.";
     quorum_margin: Gauge = gauge("tally_quorum_margin"),
         "Voters that answer beyond the majority needed, as this node sees it; negative without a majority.";
@@ -119,7 +119,7 @@ metrics! { |names|
         "Leaves applied.";
     checkpoint_size: GaugeBy<Level> = gauge_by("tally_checkpoint_size", "level"),
         "Size of the newest published checkpoint, by level.";
-    checkpoint_age: DurationGauge = seconds("tally_checkpoint_age_seconds"),
+    checkpoint_age: DurationGauge = duration_gauge("tally_checkpoint_age_seconds"),
         "Since the newest checkpoint of receipt level was published.";
     cosign_round: Timer = timer("tally_cosign_round_seconds"),
         "One cosigning round, from the first question to publication.";
@@ -164,7 +164,7 @@ metrics! { |names|
         "Files of results that failed their check and are not offered, by format.";
     store_free: Gauge = gauge("tally_store_free_bytes"),
         "Bytes free on the file system of the data directory.";
-    disk_stall: DurationGauge = seconds("tally_disk_stall_seconds"),
+    disk_stall: DurationGauge = duration_gauge("tally_disk_stall_seconds"),
         "How long the disk has finished no write although one waits.";
     certificate_expiry: GaugeBy<CertificateUse> = gauge_by("tally_certificate_expiry_timestamp_seconds", "use"),
         "When the certificate of a listener expires.";

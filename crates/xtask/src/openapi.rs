@@ -57,7 +57,7 @@ fn name_variants(name: &str, schema: &mut Value, named_schemas: &mut Schemas) {
     let Some(Value::Array(variants)) = schema.remove("oneOf") else {
         return;
     };
-    let (plain, mut variants): (Vec<_>, Vec<_>) = variants
+    let (unit_variants, mut variants): (Vec<_>, Vec<_>) = variants
         .into_iter()
         .partition(|variant| variant.get("const").is_some());
     let mut extract = |name: String, schema: &mut Value| {
@@ -73,19 +73,25 @@ fn name_variants(name: &str, schema: &mut Value, named_schemas: &mut Schemas) {
         }
         extract(name, variant);
     }
-    if !plain.is_empty() {
-        let words: Vec<_> = plain.iter().map(|word| word.get("const")).collect();
-        let meanings = plain.iter().map(|word| {
-            let (word, meaning) = (as_text(word.get("const")), as_text(word.get("description")));
-            format!("\n- `{word}`: {meaning}")
+    if !unit_variants.is_empty() {
+        let values: Vec<_> = unit_variants
+            .iter()
+            .map(|variant| variant.get("const"))
+            .collect();
+        let meanings = unit_variants.iter().map(|variant| {
+            let (variant, meaning) = (
+                as_text(variant.get("const")),
+                as_text(variant.get("description")),
+            );
+            format!("\n- `{variant}`: {meaning}")
         });
         let description =
             as_text(schema.get("description")).to_owned() + &meanings.collect::<String>();
-        let merged = json!({ "type": "string", "enum": words, "description": description });
+        let merged = json!({ "type": "string", "enum": values, "description": description });
         variants.insert(0, merged);
     }
     match variants.as_slice() {
-        [Value::Object(only)] if !plain.is_empty() => schema.extend(only.clone()),
+        [Value::Object(only)] if !unit_variants.is_empty() => schema.extend(only.clone()),
         _ => drop(schema.insert("oneOf".into(), variants.into())),
     }
 }

@@ -44,7 +44,7 @@ enum PanelKind {
 #[derive(Debug)]
 struct Query {
     expression: String,
-    name: &'static str,
+    legend: &'static str,
 }
 
 impl Panel {
@@ -80,10 +80,10 @@ impl Panel {
         Self::new(title, PanelKind::Table, (GRID_WIDTH, 6))
     }
 
-    /// Adds an expression. `name` may use labels, as `{{instance}}`.
-    pub(crate) fn query(mut self, expression: &str, name: &'static str) -> Self {
+    /// Adds an expression. `legend` may use labels, as `{{instance}}`.
+    pub(crate) fn query(mut self, expression: &str, legend: &'static str) -> Self {
         let expression = expression.to_owned();
-        self.queries.push(Query { expression, name });
+        self.queries.push(Query { expression, legend });
         self
     }
 
@@ -124,7 +124,7 @@ impl Panel {
             json!({
                 "refId": ref_id.to_string(),
                 "expr": query.expression,
-                "legendFormat": query.name,
+                "legendFormat": query.legend,
                 "instant": self.kind != PanelKind::TimeSeries,
                 "range": self.kind == PanelKind::TimeSeries,
                 "format": if is_table { "table" } else { "time_series" },
@@ -184,7 +184,7 @@ impl Panel {
             })
         });
         let named = self.queries.iter().zip('A'..='Z').map(|(query, ref_id)| {
-            let (name, unit) = query.name.split_once('|').unwrap_or((query.name, "locale"));
+            let (name, unit) = query.legend.split_once('|').unwrap_or((query.legend, "locale"));
             json!({
                 "matcher": { "id": "byName", "options": format!("Value #{ref_id}") },
                 "properties": [{ "id": "displayName", "value": name }, { "id": "unit", "value": unit }],

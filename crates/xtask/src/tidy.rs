@@ -89,13 +89,13 @@ fn fenced_block<'a>(document: &'a str, heading: &str) -> anyhow::Result<&'a str>
 /// The arrows in the fenced block headed `arrows`: `crate → other other` a line.
 fn documented_dependencies(document: &str) -> anyhow::Result<BTreeMap<String, BTreeSet<String>>> {
     let block = fenced_block(document, "arrows")?;
-    let mut arrows = BTreeMap::new();
+    let mut dependencies = BTreeMap::new();
     for (from, to) in block.lines().filter_map(|line| line.split_once('→')) {
         let to = to.split_whitespace().map(str::to_owned).collect();
-        let before = arrows.insert(from.trim().to_owned(), to);
+        let before = dependencies.insert(from.trim().to_owned(), to);
         ensure!(before.is_none(), "`{}` is drawn twice", from.trim());
     }
-    Ok(arrows)
+    Ok(dependencies)
 }
 
 /// The members that each member's manifest depends on, without the dependencies of its tests.

@@ -95,15 +95,15 @@ pub struct Messages {
     /// In the order in which they were sent.
     pub sent: Vec<SentMessage>,
     /// The number of the last message that a precinct's chair has read.
-    pub(crate) read: BTreeMap<String, u64>,
+    pub(crate) last_read: BTreeMap<String, u64>,
 }
 
 impl Messages {
     /// The messages that the chair of a precinct has not read yet.
     pub fn unread_by(&self, unit: &str) -> impl Iterator<Item = &SentMessage> {
-        let read = self.read.get(unit).copied().unwrap_or_default();
+        let last_read = self.last_read.get(unit).copied().unwrap_or_default();
         let sent = self.sent.iter();
-        sent.filter(move |sent| sent.number > read && sent.to.contains(unit))
+        sent.filter(move |sent| sent.number > last_read && sent.to.contains(unit))
     }
 }
 
@@ -130,12 +130,12 @@ pub struct MessageView {
 impl<T: Tables> Headquarters<'_, T> {
     /// Every message to chairs, with how far each chair has read them.
     pub fn messages(&self) -> Result<Messages, Fault> {
-        let mut read = BTreeMap::new();
+        let mut last_read = BTreeMap::new();
         self.rows.visit(CHAIRS, "", |unit, chair| {
-            read.insert(unit.to_owned(), chair.read);
+            last_read.insert(unit.to_owned(), chair.read);
         })?;
         let sent = self.rows.all(MESSAGES)?;
-        Ok(Messages { sent, read })
+        Ok(Messages { sent, last_read })
     }
 
     /// Messages to many chairs, the newest first, with the number of chairs who have read them.
@@ -148,10 +148,10 @@ impl<T: Tables> Headquarters<'_, T> {
             if matches!(message.to, Addressees::Unit(_)) {
                 continue;
             }
-            let mut read = 0_usize;
+            let mut read_count = 0_usize;
             for unit in &sent.to {
                 let has_read = self.rows.chair(unit)?.read >= sent.number;
-                read = read.saturating_add(usize::from(has_read));
+                read_count = read_count.saturating_add(usize::from(has_read));
             }
             views.push(MessageView {
                 number: sent.number,
@@ -160,7 +160,7 @@ impl<T: Tables> Headquarters<'_, T> {
                 to: message.to,
                 text: message.text,
                 chairs: sent.to.len(),
-                read,
+                read: read_count,
             });
         }
         Ok(views)
@@ -277,7 +277,10 @@ impl<T: Tables> Rows<'_, T> {
             let is_addressed = match to {
                 Addressees::All => true,
                 Addressees::County(county) => unit.kind.area() == county,
-                Addressees::NotReported => ledger.head(&unit.id)?.is_none(),
+                Addressees::NotReported => {
+                    let current_report = ledger.head(&unit.id)?;
+                    current_report.is_none()
+                }
                 Addressees::Unit(id) => unit.id.as_str() == id,
             };
             if is_addressed {

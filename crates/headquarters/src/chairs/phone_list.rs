@@ -78,7 +78,8 @@ pub(crate) struct Chair {
     /// When her caucus should have ended, in Unix milliseconds.
     pub(crate) ends: Option<u64>,
     /// The time of the list that names her; 0 if none does.
-    listed: u64,
+    #[serde(rename = "listed")]
+    list_time: u64,
     /// When her card was opened first, in Unix milliseconds.
     pub(crate) opened: Option<u64>,
     /// When her page last reported that it was open, in Unix milliseconds.
@@ -165,7 +166,7 @@ impl<T: Tables> Rows<'_, T> {
         for entry in list.chairs {
             let unit = self.known_unit(&entry.unit)?.to_string();
             let mut chair = self.chair(&unit)?;
-            if chair.listed > list.time {
+            if chair.list_time > list.time {
                 return Err(Refusal::malformed("a later list is loaded already").into());
             }
             if entry.people.len() > MAX_PEOPLE {
@@ -177,7 +178,7 @@ impl<T: Tables> Rows<'_, T> {
                 let (name, phone) = (check_line(name)?, check_line(phone)?);
                 chair.people.push(ChairContact { name, phone });
             }
-            (chair.ends, chair.listed) = (entry.ends, list.time);
+            (chair.ends, chair.list_time) = (entry.ends, list.time);
             self.put(CHAIRS, &unit, &chair);
         }
         Ok(Answer::DONE)
@@ -212,7 +213,8 @@ impl<T: Tables> Rows<'_, T> {
     /// would take longer than everything else here.
     pub(crate) fn chair_view(&self, unit: &UnitId) -> Result<ChairView, Fault> {
         let chair = self.chair(unit.as_str())?;
-        let reported = self.ledger().head(unit)?.is_some();
+        let current_report = self.ledger().head(unit)?;
+        let reported = current_report.is_some();
         let is_overdue = |ends: u64| self.now >= ends.saturating_add(LATE_AFTER_MS);
         Ok(ChairView {
             unit: unit.to_string(),

@@ -43,8 +43,8 @@ impl<T: Tables> Rows<'_, T> {
     /// The leaf of the current report of an item's precinct; 0 if there is none.
     pub(crate) fn current_report(&self, item: &Item) -> Result<u64, Fault> {
         let unit = item.unit_id();
-        let head = unit.map_or(Ok(None), |unit| self.ledger().head(&unit))?;
-        Ok(head.map_or(0, |head| head.index.get()))
+        let current_report = unit.map_or(Ok(None), |unit| self.ledger().head(&unit))?;
+        Ok(current_report.map_or(0, |report| report.index.get()))
     }
 
     /// Whether another report counts than the one that an item's questions are about.
@@ -56,8 +56,8 @@ impl<T: Tables> Rows<'_, T> {
     /// An item stays if somebody works on it or has signed it, or if the chair wants a call for another reason.
     fn is_ended_by_report(&self, item: &Item) -> Result<bool, Fault> {
         let is_untouched = item.holder.is_none() && item.readings.is_empty();
-        let only_waits = item.queue() == Queue::Review
+        let only_awaits_answer = item.queue() == Queue::Review
             || (item.is_only_questions && item.chair_questions.is_empty());
-        Ok(is_untouched && only_waits && self.is_answered_by_report(item)?)
+        Ok(is_untouched && only_awaits_answer && self.is_answered_by_report(item)?)
     }
 }

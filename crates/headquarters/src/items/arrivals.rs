@@ -15,7 +15,7 @@ use crate::queue::Queue;
 use crate::signed_requests::{ChairRequest, Wish};
 use crate::state::item::{Caller, DisplaySettings, Ending, Image, Item, ItemContent, Message};
 use crate::state::person::Role;
-use crate::state::rows::{IMAGES, KnownImage, Rows, SOURCES};
+use crate::state::rows::{IMAGES, ITEM_BY_SOURCE, KnownImage, Rows};
 
 /// The largest accepted image, in bytes. Pages and the mailbox's program shrink larger ones.
 const MAX_IMAGE_BYTES: u64 = 12 << 20;
@@ -53,7 +53,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Adds a message as an item. If the message is fetched again, it does not become a second item.
     pub(crate) fn add_mail(&mut self, mail: Mail) -> Result<Answer, Failure> {
         self.require_role(Role::Mailbox)?;
-        if let Some(item) = self.rows.get(SOURCES, &mail.hash)? {
+        if let Some(item) = self.rows.get(ITEM_BY_SOURCE, &mail.hash)? {
             return Ok(Answer::with_item(item));
         }
         if mail.text.len() > MAX_TEXT_BYTES {
@@ -73,7 +73,7 @@ impl<T: Tables> Author<'_, '_, T> {
             add_remark(&mut item, None, text)?;
         }
         self.rows.put_item(&item);
-        self.rows.put(SOURCES, &mail.hash, &item.id);
+        self.rows.put(ITEM_BY_SOURCE, &mail.hash, &item.id);
         Ok(Answer::with_item(item.id))
     }
 }
@@ -98,7 +98,7 @@ impl<T: Tables> Rows<'_, T> {
             }
         };
         let source = b64::encode_hash(&sha256(source.as_bytes()));
-        if let Some(item) = self.get(SOURCES, &source)? {
+        if let Some(item) = self.get(ITEM_BY_SOURCE, &source)? {
             return Ok(Answer::with_item(item));
         }
         let unit = request.unit;
@@ -123,7 +123,7 @@ impl<T: Tables> Rows<'_, T> {
                 return self.record_progress(&unit, practised, read);
             }
         };
-        self.put(SOURCES, &source, &item);
+        self.put(ITEM_BY_SOURCE, &source, &item);
         Ok(Answer::with_item(item))
     }
 
@@ -157,10 +157,10 @@ impl<T: Tables> Rows<'_, T> {
             let what = format!("more than {MAX_IMAGES} images");
             return Err(Refusal::malformed(what).into());
         }
-        let from = if self.has_rule(RuleChange::PhotographLimits)? {
-            let from = limits::quota_owner(mail.as_ref(), unit.as_deref());
-            self.check_quotas(&from, &images)?;
-            Some(from)
+        let quota_owner = if self.has_rule(RuleChange::PhotographLimits)? {
+            let owner = limits::quota_owner(mail.as_ref(), unit.as_deref());
+            self.check_quotas(&owner, &images)?;
+            Some(owner)
         } else {
             None
         };
@@ -186,7 +186,7 @@ impl<T: Tables> Rows<'_, T> {
                 hash: image.hash.clone(),
                 bytes: image.bytes,
                 stored: false,
-                from: from.clone(),
+                from: quota_owner.clone(),
                 shown: DisplaySettings::default(),
             });
         }
@@ -196,12 +196,12 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Marks an image as stored, in every open photo item that displays it.
     pub(crate) fn mark_stored(&mut self, hash: &str) -> Result<Answer, Failure> {
-        let mut known = self.get(IMAGES, hash)?.ok_or(Refusal::NoItem)?;
-        if known.stored {
+        let mut known_image = self.get(IMAGES, hash)?.ok_or(Refusal::NoItem)?;
+        if known_image.stored {
             return Ok(Answer::DONE);
         }
-        known.stored = true;
-        self.put_image(&known);
+        known_image.stored = true;
+        self.put_image(&known_image);
         for mut item in self.open_items_in(Queue::Photos)? {
             let ItemContent::Photo { images, .. } = &mut item.content else {
                 continue;

@@ -15,7 +15,7 @@ use crate::people::staff::Author;
 use crate::photos::limits;
 use crate::state::item::{Ending, Item, ItemContent, Reading, TypedCells};
 use crate::state::person::{PersonNumber, Role};
-use crate::state::rows::{Rows, SENDERS};
+use crate::state::rows::{KNOWN_SENDERS, Rows};
 
 /// Enough for the typed cells of a sheet with many groups.
 const MAX_CELLS: usize = 400;
@@ -66,7 +66,7 @@ impl<T: Tables> Author<'_, '_, T> {
         if note.as_ref().is_some_and(|it| it.len() > MAX_TEXT_BYTES) {
             return Err(Refusal::malformed("the note is too long").into());
         }
-        let mut sheet = match item.content {
+        let mut sheet_item = match item.content {
             ItemContent::Listen { call, .. } => {
                 self.rows.open_item(call)?.ok_or(Refusal::NoItem)?
             }
@@ -75,14 +75,14 @@ impl<T: Tables> Author<'_, '_, T> {
             }
         };
         let by = self.person.number;
-        sheet.readings.retain(|reading| reading.by != by);
-        sheet.readings.push(Reading {
+        sheet_item.readings.retain(|reading| reading.by != by);
+        sheet_item.readings.push(Reading {
             by,
             figures,
             note,
             is_completed: false,
         });
-        self.rows.put_item(&sheet);
+        self.rows.put_item(&sheet_item);
         Ok(Answer::with_item(id))
     }
 
@@ -138,7 +138,7 @@ impl<T: Tables> Author<'_, '_, T> {
             && self.rows.has_rule(RuleChange::PhotographLimits)?
         {
             self.rows
-                .put(SENDERS, &limits::address(&mail.sender), &true);
+                .put(KNOWN_SENDERS, &limits::address(&mail.sender), &true);
         }
         let me = self.person.number;
         let mut readers = BTreeSet::from([me]);

@@ -24,13 +24,17 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Leaves a review with its first signature to a second reviewer.
     pub(crate) fn countersign(&mut self, id: ItemId, note: String) -> Result<Answer, Failure> {
         let mut item = self.own_item(id)?;
-        let ItemContent::Review { note: signed, .. } = &mut item.content else {
+        let ItemContent::Review {
+            note: signed_review,
+            ..
+        } = &mut item.content
+        else {
             return Err(Refusal::malformed("this is not a review").into());
         };
         if note.len() > MAX_TEXT_BYTES {
             return Err(Refusal::malformed("the note is too long").into());
         }
-        *signed = Some(note);
+        *signed_review = Some(note);
         // This counts as a reading by the first signer, who therefore does not get the item again.
         item.readings = vec![Reading {
             by: self.person.number,
@@ -66,20 +70,27 @@ impl<T: Tables> Author<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// The largest unit that waits for reviewers and has no item yet. Units that a reviewer has left undecided come last.
     pub(crate) fn next_unit_to_review(&self, items: &[Item]) -> Result<Option<String>, Fault> {
-        let (with_item, uncounted) = (units_in_review(items), self.ledger().uncounted_units()?);
-        let takes_disputes = self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)?;
-        let waiting_units = self.ledger().open_questions()?.into_iter().filter(|open| {
-            let is_disputed = takes_disputes && open.disputes > 0;
-            (open.standing == Standing::Held || is_disputed || uncounted.contains(&open.unit.id))
-                && !with_item.contains(open.unit.id.as_str())
-        });
-        let priority = |open: &OpenUnit| {
-            let is_undecided = open.held_for.contains(&FindingCode::HeldByReview);
+        let (units_with_item, uncounted) =
+            (units_in_review(items), self.ledger().uncounted_units()?);
+        let includes_disputes = self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)?;
+        let waiting_units = self
+            .ledger()
+            .open_questions()?
+            .into_iter()
+            .filter(|open_unit| {
+                let is_disputed = includes_disputes && open_unit.disputes > 0;
+                (open_unit.standing == Standing::Held
+                    || is_disputed
+                    || uncounted.contains(&open_unit.unit.id))
+                    && !units_with_item.contains(open_unit.unit.id.as_str())
+            });
+        let priority = |open_unit: &OpenUnit| {
+            let is_undecided = open_unit.held_for.contains(&FindingCode::HeldByReview);
             // How much a precinct can change the result: its delegates, or the people who may vote there.
-            (is_undecided, Reverse(open.unit.size()))
+            (is_undecided, Reverse(open_unit.unit.size()))
         };
         let next = waiting_units.min_by_key(priority);
-        Ok(next.map(|open| open.unit.id.to_string()))
+        Ok(next.map(|open_unit| open_unit.unit.id.to_string()))
     }
 
     /// How many units wait for reviewers and have no item yet.
@@ -88,17 +99,17 @@ impl<T: Tables> Rows<'_, T> {
             return Ok(0);
         }
         let ledger = self.ledger();
-        let with_item = units_in_review(items);
+        let units_with_item = units_in_review(items);
         let mut other_units = BTreeSet::from_iter(ledger.uncounted_units()?);
         if self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
             let disputed = self.disputed_units()?.into_iter();
-            let disputed = disputed.filter(|open| open.standing != Standing::Held);
-            other_units.extend(disputed.map(|open| open.unit.id));
+            let disputed = disputed.filter(|open_unit| open_unit.standing != Standing::Held);
+            other_units.extend(disputed.map(|open_unit| open_unit.unit.id));
         }
-        other_units.retain(|unit| !with_item.contains(unit.as_str()));
+        other_units.retain(|unit| !units_with_item.contains(unit.as_str()));
         let under_review = ledger.counts()?.held;
         let mut waiting_count = under_review.saturating_add(to_u64(other_units.len()));
-        for unit in with_item {
+        for unit in units_with_item {
             let id = UnitId::parse(unit).ok();
             let standing = id.map_or(Ok(Standing::Silent), |id| ledger.standing(&id))?;
             waiting_count = waiting_count.saturating_sub(u64::from(standing == Standing::Held));
@@ -113,7 +124,7 @@ impl<T: Tables> Rows<'_, T> {
             return Ok(Vec::new());
         }
         let mut units = self.ledger().open_questions()?;
-        units.retain(|open| open.disputes > 0);
+        units.retain(|open_unit| open_unit.disputes > 0);
         Ok(units)
     }
 
@@ -138,11 +149,11 @@ impl<T: Tables> Rows<'_, T> {
             for evidence in attachments {
                 let hash = b64::encode_hash(&evidence.hash);
                 let is_new = images.iter().all(|image| image.hash != hash);
-                if is_new && let Some(known) = self.get(IMAGES, &hash)? {
+                if is_new && let Some(known_image) = self.get(IMAGES, &hash)? {
                     images.push(Image {
                         media_type: evidence.media_type.as_str().to_owned(),
                         bytes: evidence.bytes,
-                        stored: known.stored,
+                        stored: known_image.stored,
                         shown: DisplaySettings::default(),
                         hash,
                     });

@@ -65,7 +65,7 @@ impl<T: Tables> Rows<'_, T> {
             }
             let old_person = self.person(listed.number)?;
             let (card, card_key) = card_identity(listed.card, has_proofs)?;
-            let (mut queue, mut ended, mut lost_keys) = (None, 0, BTreeSet::new());
+            let (mut queue, mut ended_items, mut lost_keys) = (None, 0, BTreeSet::new());
             if let Some(old_person) = old_person {
                 if (&old_person.card, &old_person.card_key) == (&card, &card_key) {
                     continue;
@@ -75,7 +75,7 @@ impl<T: Tables> Rows<'_, T> {
                     return Err(Refusal::malformed(what).into());
                 }
                 self.retire_card(&old_person)?;
-                (queue, ended) = (old_person.queue, old_person.ended);
+                (queue, ended_items) = (old_person.queue, old_person.ended);
                 lost_keys = old_person.lost_keys;
                 lost_keys.extend(old_person.vouched_keys.into_keys());
                 if old_person.dismissed {
@@ -84,7 +84,7 @@ impl<T: Tables> Rows<'_, T> {
             }
             let mut person = Person {
                 queue,
-                ended,
+                ended: ended_items,
                 proven: card_key.is_some(),
                 card_key,
                 card,

@@ -46,7 +46,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Signs in a person whose security key has signed the text that begins the session.
-    pub(crate) fn sign_in_by_touch(
+    pub(crate) fn sign_in_by_security_key(
         &mut self,
         text: &str,
         touch: &Touch,

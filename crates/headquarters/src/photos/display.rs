@@ -23,8 +23,11 @@ impl<T: Tables> Author<'_, '_, T> {
         let mut item = self.own_item(id)?;
         if let Some(image) = item.content.images_mut().get_mut(image) {
             image.shown = shown;
-            if let Some(known) = self.rows.get(IMAGES, &image.hash)? {
-                self.rows.put_image(&KnownImage { shown, ..known });
+            if let Some(known_image) = self.rows.get(IMAGES, &image.hash)? {
+                self.rows.put_image(&KnownImage {
+                    shown,
+                    ..known_image
+                });
             }
             self.rows.put_item(&item);
         }
@@ -75,8 +78,8 @@ impl<T: Tables> Rows<'_, T> {
     /// Applies the display settings that people have saved for these images in other items.
     pub(crate) fn apply_saved_display(&self, images: &mut [Image]) -> Result<(), Fault> {
         for image in images {
-            let known = self.get(IMAGES, &image.hash)?;
-            let saved = known.map(|known| known.shown);
+            let known_image = self.get(IMAGES, &image.hash)?;
+            let saved = known_image.map(|known_image| known_image.shown);
             if let Some(shown) = saved.filter(|shown| *shown != DisplaySettings::default()) {
                 image.shown = shown;
             }

@@ -7,7 +7,7 @@ use crate::answer::Refusal;
 use crate::command::MailedImage;
 use crate::failure::Failure;
 use crate::state::item::Message;
-use crate::state::rows::{IMAGES, KnownImage, Rows, SENDERS};
+use crate::state::rows::{IMAGES, KNOWN_SENDERS, KnownImage, Rows};
 
 /// A limit on the number of photographs and on their bytes.
 #[derive(Debug, Clone, Copy)]
@@ -75,7 +75,7 @@ impl<T: Tables> Rows<'_, T> {
     /// Whether an item's sender is known: a chair's page, or an address whose earlier message became a report.
     pub(crate) fn knows_sender_of(&self, mail: Option<&Message>) -> Result<bool, Fault> {
         match mail {
-            Some(mail) => Ok(self.get(SENDERS, &address(&mail.sender))?.is_some()),
+            Some(mail) => Ok(self.get(KNOWN_SENDERS, &address(&mail.sender))?.is_some()),
             None => Ok(true),
         }
     }

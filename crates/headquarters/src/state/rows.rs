@@ -51,13 +51,13 @@ pub(crate) const RESERVED_ITEM: RowKind<ItemId> = RowKind::new("work/given/");
 pub(crate) const LISTENERS: RowKind<ItemId> = RowKind::new("work/listener/");
 pub(crate) const ENDED_ITEMS: RowKind<Item> = RowKind::new("work/ended/");
 /// The item that was made from a request or a message, by the hash of its source.
-pub(crate) const SOURCES: RowKind<ItemId> = RowKind::new("work/source/");
+pub(crate) const ITEM_BY_SOURCE: RowKind<ItemId> = RowKind::new("work/source/");
 pub(crate) const IMAGES: RowKind<KnownImage> = RowKind::new("work/image/");
 /// Addresses whose earlier message became a report.
-pub(crate) const SENDERS: RowKind<bool> = RowKind::new("work/sender/");
+pub(crate) const KNOWN_SENDERS: RowKind<bool> = RowKind::new("work/sender/");
 pub(crate) const COUNTS: RowKind<Counts> = RowKind::new("work/counts");
 /// The number of commands that have changed what desks show.
-pub(crate) const CHANGES: RowKind<u64> = RowKind::new("work/changes");
+pub(crate) const CHANGE_COUNT: RowKind<u64> = RowKind::new("work/changes");
 pub(crate) const DELETIONS: RowKind<Deletions> = RowKind::new("work/forgotten");
 
 /// The prefix of every key of this crate.
@@ -247,12 +247,15 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     /// Adds a command's changes, and counts it unless it has only kept a session alive.
     pub(crate) fn add_and_count_changes(&mut self, changes: Changes) -> Result<(), Fault> {
-        let (change_count, sessions) = (self.get(CHANGES, "")?.unwrap_or(0), SESSIONS.full_key(""));
+        let (change_count, sessions) = (
+            self.get(CHANGE_COUNT, "")?.unwrap_or(0),
+            SESSIONS.full_key(""),
+        );
         let is_session = |row: &Row| row.key.starts_with(sessions.as_bytes());
         let is_visible_change = !changes.rows.iter().all(is_session);
         self.overlay.absorb(changes);
         if is_visible_change && self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
-            self.put(CHANGES, "", &change_count.wrapping_add(1));
+            self.put(CHANGE_COUNT, "", &change_count.wrapping_add(1));
         }
         Ok(())
     }

@@ -75,7 +75,7 @@ impl<T: Tables> Headquarters<'_, T> {
             call_length: add_totals(chairs, others).average_time(),
         };
         let free_people = self.idle_operators()?;
-        let seconds = |people| {
+        let seconds_with_extra = |people| {
             missing_reports
                 .time_to_last_report(people)
                 .map(|left| left.as_secs())
@@ -83,9 +83,11 @@ impl<T: Tables> Headquarters<'_, T> {
         Ok(Forecast {
             reported: pace.reported,
             expected: pace.expected,
-            last_in_seconds: seconds(0),
+            last_in_seconds: seconds_with_extra(0),
             free_people,
-            last_with_them_seconds: (free_people > 0).then(|| seconds(free_people)).flatten(),
+            last_with_them_seconds: (free_people > 0)
+                .then(|| seconds_with_extra(free_people))
+                .flatten(),
             quiet_seconds: pace.quiet.map(|quiet| quiet.as_secs()),
         })
     }

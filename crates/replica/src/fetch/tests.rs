@@ -78,7 +78,7 @@ async fn fetched(others: &[(u64, LogId)]) -> Came {
     config.observer = observer;
     // The node's own snapshot would do, if the node called itself by mistake.
     let own = [(1, at(1, LAST))].into_iter();
-    let others = OtherMembers::giving(own.chain(others.iter().copied()));
+    let others = OtherMembers::with_snapshots(own.chain(others.iter().copied()));
     let from = fetch_missing_state(&config, &log, &state, &others).await;
     let told = told.0.lock().unwrap().clone();
     Came {

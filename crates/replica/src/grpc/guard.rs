@@ -67,14 +67,14 @@ impl PeerGuard {
             )));
         }
         let from = read_ordinal(metadata, FROM)?;
-        let addressee = header(metadata, TO_INCARNATION)?;
+        let to_incarnation = header(metadata, TO_INCARNATION)?;
         // Compared first: a node that has lost its directory is not admitted to the cluster yet, so
         // the next line refuses every caller.
-        let is_own = self.incarnations.is_own(addressee);
+        let is_own = self.incarnations.is_own(to_incarnation);
         (self.check_certificate)(request.extensions(), from).map_err(Status::unauthenticated)?;
         if !is_own {
             let own = self.incarnations.own();
-            let message = incarnations::mismatch_message(self.ordinal, addressee, own);
+            let message = incarnations::mismatch_message(self.ordinal, to_incarnation, own);
             let mut status = Status::permission_denied(message);
             let incarnation = incarnations::to_metadata(own);
             status.metadata_mut().insert(INCARNATION, incarnation);

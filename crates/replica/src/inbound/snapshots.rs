@@ -28,13 +28,13 @@ impl<S: State> Inbound<S> {
         if from == self.ordinal {
             return Err(Invalid("this node called itself"));
         }
-        let Some(superseded) = self.receiving.begin(from) else {
+        let Some(superseded) = self.incoming.begin(from) else {
             return Err(Invalid("another snapshot is being received"));
         };
         // The stream ends only between frames, so that a write in progress is finished first.
         let frames = frames.take_until(superseded.notified());
         let install = async {
-            let guard = Arc::clone(&self.receiving.slot).lock_owned().await;
+            let guard = Arc::clone(&self.incoming.slot).lock_owned().await;
             let state = Arc::clone(&self.state);
             // The cluster may have committed more than this, which is all that this node knows of.
             let committed = self.raft.metrics().borrow_watched().local_committed;
@@ -61,10 +61,10 @@ impl<S: State> Inbound<S> {
             meta: received.meta,
             snapshot: received.image,
         };
-        let (raft, seeds) = (self.raft.clone(), Arc::clone(&self.seeds));
+        let (raft, rng) = (self.raft.clone(), Arc::clone(&self.rng));
         let installing = tokio::spawn(async move {
             let install = raft.install_full_snapshot(vote, snapshot);
-            let answer = seeds.scope(install).await;
+            let answer = rng.run_seeded(install).await;
             drop(guard);
             answer
         });
@@ -118,7 +118,7 @@ impl<S: State> Inbound<S> {
     ) -> Result<Snapshot<S::Image>, RefusedMessage> {
         let covers = |last: Option<LogId>| last.is_some_and(|last| last.index >= min_index);
         let current = || async {
-            let call = self.seeds.scope(self.raft.get_snapshot());
+            let call = self.rng.run_seeded(self.raft.get_snapshot());
             let current = call.await.map_err(|_| RefusedMessage::Stopped)?;
             Ok::<_, RefusedMessage>(current.filter(|snapshot| covers(snapshot.meta.last_log_id)))
         };
@@ -130,7 +130,7 @@ impl<S: State> Inbound<S> {
             return Err(RefusedMessage::Behind);
         }
         let trigger = self.raft.trigger();
-        let build = self.seeds.scope(trigger.snapshot());
+        let build = self.rng.run_seeded(trigger.snapshot());
         build.await.map_err(|_| RefusedMessage::Stopped)?;
         while !covers(metrics.borrow_watched().snapshot) {
             let changed = metrics.changed().await;

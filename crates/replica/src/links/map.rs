@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use crate::link_report::{LinkReport, WorkStatus};
+use crate::link_report::{LinkReport, WatchdogStatus};
 use crate::types::Vote;
 
 /// The links between all members, as far as one node knows them. Nodes are named by their ordinals.
@@ -30,7 +30,7 @@ impl LinkMap {
         map.viable_voters = map.viable_among(|_| true);
         let deposed = map.voters().find(|node| {
             // A voter without a link to the leader cannot help it, and may not know who leads.
-            let accuses = |voter| map.work(voter).accused == Some(*node);
+            let accuses = |voter| map.watchdog(voter).accused == Some(*node);
             let opponents = map.viable_among(|it| accuses(it) || !map.is_linked(it, *node));
             opponents.iter().any(|it| accuses(*it)) && opponents.iter().any(|it| map.can_lead(*it))
         });
@@ -86,16 +86,16 @@ impl LinkMap {
 
     /// Whether `node` could use the lead, as far as it has said.
     pub(crate) fn can_lead(&self, node: u64) -> bool {
-        !self.work(node).cannot_lead
+        !self.watchdog(node).cannot_lead
     }
 
     /// Whether a report waits at any node.
     pub(crate) fn has_waiting_node(&self) -> bool {
-        self.reports.values().any(|it| it.work.is_waiting)
+        self.reports.values().any(|it| it.watchdog.is_waiting)
     }
 
-    fn work(&self, node: u64) -> WorkStatus {
-        self.report(node).map(|it| it.work).unwrap_or_default()
+    fn watchdog(&self, node: u64) -> WatchdogStatus {
+        self.report(node).map(|it| it.watchdog).unwrap_or_default()
     }
 
     /// How long the disk of `node` has lately taken for a flush; zero if that is unknown.
@@ -105,7 +105,11 @@ impl LinkMap {
 
     /// Whether `node` votes and stores entries, by its own word or by that of a node that hears it.
     pub(crate) fn can_vote(&self, node: u64) -> bool {
-        let is_reported_unable = || self.reports.values().any(|it| it.unable.contains(&node));
+        let is_reported_unable = || {
+            self.reports
+                .values()
+                .any(|it| it.unable_to_vote.contains(&node))
+        };
         self.report(node)
             .map_or_else(|| !is_reported_unable(), LinkReport::can_vote)
     }
@@ -153,7 +157,7 @@ mod tests {
                 .map(|it| it.0)
                 .collect(),
             is_torn: torn.contains(&node),
-            unable: torn.iter().copied().collect(),
+            unable_to_vote: torn.iter().copied().collect(),
             ..LinkReport::default()
         };
         let reports = reporters.iter().map(|node| (*node, report(*node)));
@@ -209,8 +213,8 @@ mod tests {
         let deposed = |accusers: &[u64], unfit: &[u64], failing: &[(u64, u64)]| {
             let mut reports = map(3, &[1, 2, 3], failing, &[]).reports;
             for (node, report) in &mut reports {
-                report.work.accused = accusers.contains(node).then_some(1);
-                report.work.cannot_lead = unfit.contains(node);
+                report.watchdog.accused = accusers.contains(node).then_some(1);
+                report.watchdog.cannot_lead = unfit.contains(node);
             }
             LinkMap::new(vec![(1..=3).collect()], reports).deposed
         };
@@ -227,7 +231,7 @@ mod tests {
             let failing = [(1, 5), (5, 1), (2, 5), (5, 2)];
             let mut reports = map(5, &[1, 2, 3, 4, 5], &failing, &[]).reports;
             for (node, report) in &mut reports {
-                report.work.accused = accusers.contains(node).then_some(5);
+                report.watchdog.accused = accusers.contains(node).then_some(5);
             }
             LinkMap::new(vec![(1..=5).collect()], reports).deposed
         };

@@ -40,14 +40,14 @@ pub(crate) async fn run<S: State, T: Transport>(
     raft: Raft<S>,
     transport: Arc<T>,
 ) {
-    let mut server = raft.server_metrics();
+    let mut metrics = raft.server_metrics();
     loop {
-        let members = Arc::clone(&server.borrow_watched().membership_config);
+        let members = Arc::clone(&metrics.borrow_watched().membership_config);
         links.set_membership(members.membership());
         let peers = members.nodes().filter(|(to, _)| **to != links.ordinal);
         let probes = peers.map(|(to, node)| probe(&links, &raft, &*transport, *to, node));
         let probing = join(join_all(probes), pending::<()>());
-        let changed = server.wait_until(|server| server.membership_config != members);
+        let changed = metrics.wait_until(|metrics| metrics.membership_config != members);
         if let Either::Left((Err(_ended), _)) = select(pin!(changed), pin!(probing)).await {
             return;
         }

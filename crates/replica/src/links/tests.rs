@@ -35,16 +35,16 @@ async fn recorder(nodes: &[&Node]) -> u64 {
 
 /// The faults of one node that let its heartbeats through.
 const FAULTS: [fn(&InProcessCluster, u64); 2] = [
-    |joined, node| joined.close(&[(1, node), (2, node), (3, node)]),
-    |joined, node| joined.lose_large(Some(node)),
+    |cluster, node| cluster.close(&[(1, node), (2, node), (3, node)]),
+    |cluster, node| cluster.lose_large(Some(node)),
 ];
 
 #[tokio::test(start_paused = true)]
 async fn half_dead_leader_is_replaced_and_stays_replaced() {
     for fault in FAULTS {
-        let joined = InProcessCluster::default();
-        let [first, second, third] = joined.start_all().await;
-        fault(&joined, 1);
+        let cluster = InProcessCluster::default();
+        let [first, second, third] = cluster.start_all().await;
+        fault(&cluster, 1);
         let leader = recorder(&[&second, &third]).await;
         let term = second.status().term;
         sleep(PROMISE).await;
@@ -52,8 +52,8 @@ async fn half_dead_leader_is_replaced_and_stays_replaced() {
         assert_eq!(second.status().term, term);
         assert_ne!(first.status().role, Role::Leader);
 
-        joined.close(&[]);
-        joined.lose_large(None);
+        cluster.close(&[]);
+        cluster.lose_large(None);
         sleep(Duration::from_secs(2)).await;
         assert_eq!(first.status().applied, second.status().applied);
         assert!(!first.links().is_cut_off(1) && !second.links().is_cut_off(1));
@@ -63,15 +63,15 @@ async fn half_dead_leader_is_replaced_and_stays_replaced() {
 #[tokio::test(start_paused = true)]
 async fn half_dead_follower_does_not_unseat_the_leader() {
     let more: [fn(&InProcessCluster, u64); 3] = [
-        |joined, node| joined.close(&[(node, 1), (node, 2)]),
-        |joined, node| joined.close(&[(node, 1)]),
-        |joined, node| joined.close(&[(1, node)]),
+        |cluster, node| cluster.close(&[(node, 1), (node, 2)]),
+        |cluster, node| cluster.close(&[(node, 1)]),
+        |cluster, node| cluster.close(&[(1, node)]),
     ];
     for fault in FAULTS.into_iter().chain(more) {
-        let joined = InProcessCluster::default();
-        let [first, _second, _third] = joined.start_all().await;
+        let cluster = InProcessCluster::default();
+        let [first, _second, _third] = cluster.start_all().await;
         let term = first.status().term;
-        fault(&joined, 3);
+        fault(&cluster, 3);
         sleep(PROMISE).await;
         assert_eq!(recorder(&[&first]).await, 1);
         assert_eq!(first.status().term, term);
@@ -80,31 +80,31 @@ async fn half_dead_follower_does_not_unseat_the_leader() {
 
 #[tokio::test(start_paused = true)]
 async fn half_dead_node_leads_again_if_no_other_can() {
-    let joined = InProcessCluster::default();
-    let [first, second, third] = joined.start_all().await;
+    let cluster = InProcessCluster::default();
+    let [first, second, third] = cluster.start_all().await;
     // It can call the others, and has the whole log.
-    joined.close(&[(2, 1), (3, 1)]);
-    joined.slow_disk(3, 3_600_000);
+    cluster.close(&[(2, 1), (3, 1)]);
+    cluster.slow_disk(3, 3_600_000);
     sleep(PROMISE).await;
     assert_eq!(recorder(&[&first, &second, &third]).await, 1);
 }
 
 #[tokio::test(start_paused = true)]
 async fn stalled_leader_with_one_broken_link_is_replaced() {
-    let joined = InProcessCluster::default();
-    let [first, second, third] = joined.start_all().await;
-    joined.slow_disk(1, 3_600_000);
+    let cluster = InProcessCluster::default();
+    let [first, second, third] = cluster.start_all().await;
+    cluster.slow_disk(1, 3_600_000);
     let junk = Command::note(UnixMillis::new(1), b"no note".as_slice());
     drop(timeout(Duration::from_millis(100), first.propose(junk)).await);
-    joined.close(&[(1, 2), (2, 1)]);
+    cluster.close(&[(1, 2), (2, 1)]);
     recorder(&[&second, &third]).await;
 }
 
 #[tokio::test(start_paused = true)]
 async fn hand_over_refuses_a_node_that_is_cut_off() {
-    let joined = InProcessCluster::default();
-    let [first, second, _third] = joined.start_all().await;
-    joined.lose_large(Some(3));
+    let cluster = InProcessCluster::default();
+    let [first, second, _third] = cluster.start_all().await;
+    cluster.lose_large(Some(3));
     sleep(PROMISE).await;
     let refused = first.transfer_leadership_to(3).await;
     assert!(matches!(refused, Err(Error::Invalid { .. })), "{refused:?}");
@@ -130,13 +130,13 @@ async fn hand_over_passes_over_a_drained_node() {
 async fn dead_leader_is_replaced_on_slow_disks() {
     let same = [150, 300, 700].map(|flush| [flush, flush]);
     for [two, three] in same.into_iter().chain([[1, 700], [700, 150]]) {
-        let joined = InProcessCluster::default();
-        let [first, second, third] = joined.start_all().await;
-        joined.slow_disk(2, two);
-        joined.slow_disk(3, three);
+        let cluster = InProcessCluster::default();
+        let [first, second, third] = cluster.start_all().await;
+        cluster.slow_disk(2, two);
+        cluster.slow_disk(3, three);
         recorder(&[&first]).await;
         sleep(Duration::from_secs(1)).await;
-        joined.cut(1);
+        cluster.cut(1);
         first.shutdown().await;
         recorder(&[&second, &third]).await;
         let term = second.status().term;
@@ -150,9 +150,9 @@ async fn dead_leader_is_replaced_on_slow_disks() {
 #[tokio::test(start_paused = true)]
 async fn hand_over_on_slow_disks_is_refused_or_ends_with_a_leader() {
     for flush in [150, 700] {
-        let joined = InProcessCluster::default();
-        let [first, second, third] = joined.start_all().await;
-        (1..=3).for_each(|node| joined.slow_disk(node, flush));
+        let cluster = InProcessCluster::default();
+        let [first, second, third] = cluster.start_all().await;
+        (1..=3).for_each(|node| cluster.slow_disk(node, flush));
         for _ in 0..2 {
             recorder(&[&first]).await;
         }
@@ -168,9 +168,9 @@ async fn hand_over_on_slow_disks_is_refused_or_ends_with_a_leader() {
 
 #[tokio::test(start_paused = true)]
 async fn hand_over_from_a_stalled_disk_learns_the_new_leader() {
-    let joined = InProcessCluster::default();
-    let [first, second, third] = joined.start_all().await;
-    joined.slow_disk(1, 3_600_000);
+    let cluster = InProcessCluster::default();
+    let [first, second, third] = cluster.start_all().await;
+    cluster.slow_disk(1, 3_600_000);
     first.transfer_leadership().await.unwrap();
     recorder(&[&second, &third]).await;
 }

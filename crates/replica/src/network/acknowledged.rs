@@ -33,7 +33,7 @@ impl Acknowledgements {
         answer: AppendResult,
     ) -> Result<AppendResult, RpcError> {
         match &answer {
-            Ok(Some(log_id)) => self.raise(node, leader, *log_id),
+            Ok(Some(log_id)) => self.record_ack(node, leader, *log_id),
             Ok(None) | Err(AppendError::HigherVote(_)) => {}
             Err(AppendError::Conflict { log_id: at, .. }) => {
                 if self.is_regression(node, leader, *at) {
@@ -44,7 +44,7 @@ impl Acknowledgements {
         Ok(answer)
     }
 
-    pub(super) fn raise(&self, node: u64, leader: LeaderId, log_id: LogId) {
+    pub(super) fn record_ack(&self, node: u64, leader: LeaderId, log_id: LogId) {
         let mut nodes = lock(&self.0);
         let first_ack = AckedLogId {
             leader,

@@ -34,18 +34,18 @@ async fn applied(replica: &Replica<SimState>, index: u64) {
 /// because it is small, and the disk accepts it once it has room.
 #[tokio::test(start_paused = true)]
 async fn a_snapshot_that_is_refused_is_sent_again_at_growing_intervals() {
-    let joined = InProcessCluster::default();
-    let (leader, _second) = (joined.start(1).await, joined.start(2).await);
+    let cluster = InProcessCluster::default();
+    let (leader, _second) = (cluster.start(1).await, cluster.start(2).await);
     leads_without_its_beginning(&leader).await;
-    joined.refuse_snapshots(true);
-    let third = joined.start(3).await;
+    cluster.refuse_snapshots(true);
+    let third = cluster.start(3).await;
     sleep(Duration::from_secs(1)).await;
-    let soon = joined.snapshots();
+    let soon = cluster.snapshots();
     sleep(Duration::from_mins(2)).await;
-    let all = joined.snapshots();
+    let all = cluster.snapshots();
     assert!(soon >= 2, "{soon} in the first second");
     assert!((soon + 60..125).contains(&all), "{all} in two minutes");
-    joined.refuse_snapshots(false);
+    cluster.refuse_snapshots(false);
     applied(&third, 20).await;
 }
 
@@ -67,14 +67,14 @@ async fn each_node_says_once_that_a_member_is_not_reached_and_once_that_it_is_ag
             .map(str::to_owned)
             .collect::<Vec<_>>()
     };
-    let joined = InProcessCluster::default();
-    let leader = joined.start(1).await;
-    let (_second, third) = (joined.start(2).await, joined.start(3).await);
+    let cluster = InProcessCluster::default();
+    let leader = cluster.start(1).await;
+    let (_second, third) = (cluster.start(2).await, cluster.start(3).await);
     applied(&third, 0).await;
     for away in [1, 60] {
-        let inbound = joined.cut(3).unwrap();
+        let inbound = cluster.cut(3).unwrap();
         sleep(Duration::from_secs(away)).await;
-        joined.heal(inbound);
+        cluster.heal(inbound);
         sleep(Duration::from_secs(2)).await;
     }
     assert_eq!(leader.status().leader, Some(1));
@@ -94,18 +94,18 @@ async fn each_node_says_once_that_a_member_is_not_reached_and_once_that_it_is_ag
 
 #[tokio::test(start_paused = true)]
 async fn heartbeats_share_one_stream_and_open_another_after_a_failure() {
-    let joined = InProcessCluster::default();
-    let [leader, _second, _third] = joined.start_all().await;
+    let cluster = InProcessCluster::default();
+    let [leader, _second, _third] = cluster.start_all().await;
     let answers_lately = || leader.status().answered_ms_ago[&3] < Some(100);
-    let before = joined.append_streams();
+    let before = cluster.append_streams();
     sleep(Duration::from_secs(10)).await;
-    assert_eq!(joined.append_streams(), before);
+    assert_eq!(cluster.append_streams(), before);
     assert!(answers_lately());
 
-    let inbound = joined.cut(3).unwrap();
+    let inbound = cluster.cut(3).unwrap();
     sleep(Duration::from_secs(1)).await;
     assert!(!answers_lately());
-    joined.heal(inbound);
+    cluster.heal(inbound);
     sleep(Duration::from_millis(100)).await;
     assert!(answers_lately());
 }
@@ -113,8 +113,8 @@ async fn heartbeats_share_one_stream_and_open_another_after_a_failure() {
 /// With a paused clock, the runtime parks once for each moment at which a timer fires.
 #[tokio::test(start_paused = true)]
 async fn idle_nodes_wake_only_for_their_messages() {
-    let joined = InProcessCluster::default();
-    let _nodes = joined.start_all().await;
+    let cluster = InProcessCluster::default();
+    let _nodes = cluster.start_all().await;
     let parks = || Handle::current().metrics().worker_park_count(0);
     let before = parks();
     sleep(Duration::from_secs(10)).await;
@@ -124,8 +124,8 @@ async fn idle_nodes_wake_only_for_their_messages() {
 
 #[tokio::test(start_paused = true)]
 async fn silent_leader_is_replaced_after_lease_and_election_timeout() {
-    let joined = InProcessCluster::default();
-    let [leader, second, _third] = joined.start_all().await;
+    let cluster = InProcessCluster::default();
+    let [leader, second, _third] = cluster.start_all().await;
     assert_eq!(second.status().leader, Some(1));
     leader.shutdown().await;
     let silent = Instant::now();

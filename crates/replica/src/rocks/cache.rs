@@ -144,7 +144,7 @@ impl TableCache {
     /// Commits changes. `add` makes them visible to readers that do not use the cache.
     pub(super) fn commit<R>(&self, changes: Changes, add: impl FnOnce(Changes) -> R) -> R {
         let commit = self.next_commit();
-        absorb(&mut self.write_lock(), &changes, commit);
+        apply_changes(&mut self.write_lock(), &changes, commit);
         let added = add(changes);
         self.written.store(commit, Ordering::Release);
         added
@@ -231,7 +231,7 @@ fn unchanged_since(
     is_unchanged.then_some(cached).ok_or(NotCached)
 }
 
-fn absorb(tables: &mut Tables, changes: &Changes, commit: u64) {
+fn apply_changes(tables: &mut Tables, changes: &Changes, commit: u64) {
     for row in &changes.rows {
         if let Some(cached) = tables.get_mut(&row.table) {
             cached.put(&row.key, row.value.clone());

@@ -56,9 +56,9 @@ fn to_record(entry: store::Entry) -> Record {
 impl Log for RocksLog {
     fn bounds(&self) -> io::Result<Bounds> {
         let bounds = self.database.bounds()?;
-        let cut = bounds.purged.as_ref().map(|purged| purged.position);
+        let purged_to = bounds.purged.as_ref().map(|purged| purged.position);
         Ok(Bounds {
-            last: bounds.last.filter(|last| Some(*last) != cut),
+            last: bounds.last.filter(|last| Some(*last) != purged_to),
             purged: bounds.purged.map(|purged| purged.label),
         })
     }

@@ -14,14 +14,14 @@ pub(super) struct RosterCache(Mutex<Option<(CommitCount, Arc<Roster>)>>);
 
 impl RosterCache {
     /// The kept roster, if this commit was the last that changed it.
-    pub(super) fn get(&self, changed: CommitCount) -> Option<Arc<Roster>> {
+    pub(super) fn get(&self, last_change: CommitCount) -> Option<Arc<Roster>> {
         let cached = lock(&self.0);
         let (commits, roster) = cached.as_ref()?;
-        (*commits == changed).then(|| Arc::clone(roster))
+        (*commits == last_change).then(|| Arc::clone(roster))
     }
 
-    pub(super) fn put(&self, changed: CommitCount, roster: Arc<Roster>) {
-        *lock(&self.0) = Some((changed, roster));
+    pub(super) fn put(&self, last_change: CommitCount, roster: Arc<Roster>) {
+        *lock(&self.0) = Some((last_change, roster));
     }
 }
 

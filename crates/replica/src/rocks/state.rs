@@ -30,8 +30,8 @@ use crate::state_machine::read_position;
 use crate::verified_lines::VerifiedLines;
 use crate::wire;
 
-const REPLICA: &str = "replica";
-const APPLIED: &[u8] = b"applied";
+const REPLICA_TABLE: &str = "replica";
+const APPLIED_KEY: &[u8] = b"applied";
 
 /// How many decoded files and leaves each of two generations keeps: the current reports of a night
 /// of 1,765 units, and those that replace them. Each is a few kilobytes.
@@ -49,12 +49,12 @@ pub struct RocksState {
     store: Arc<StateStore>,
     write_buffer: WriteBuffer,
     cache: TableCache,
-    verified: VerifiedLines,
+    verified_lines: VerifiedLines,
     roster: RosterCache,
     /// Decoded files and leaves, by their hashes.
     decoded: RecentCache<Hash, Shared>,
     /// The folder for images.
-    images: PathBuf,
+    images_dir: PathBuf,
     next_image: AtomicU64,
     current: Mutex<Option<RocksImage>>,
 }
@@ -65,10 +65,10 @@ impl RocksState {
     /// was purged.
     pub fn open(directory: &DataDir) -> Result<Self, store::Error> {
         let mut tables: Vec<&'static str> = Table::ALL.iter().map(|table| table.name()).collect();
-        tables.push(REPLICA);
+        tables.push(REPLICA_TABLE);
         let store = StateStore::open(directory, &tables)?;
-        let images = directory.snapshots()?;
-        if let Ok(stale) = fs::read_dir(&images) {
+        let images_dir = directory.snapshots()?;
+        if let Ok(stale) = fs::read_dir(&images_dir) {
             for entry in stale.flatten() {
                 // An image that cannot be deleted only takes space, because a new one gets another
                 // name.
@@ -81,10 +81,10 @@ impl RocksState {
             store: Arc::new(store),
             write_buffer: WriteBuffer::default(),
             cache,
-            verified: VerifiedLines::default(),
+            verified_lines: VerifiedLines::default(),
             roster: RosterCache::default(),
             decoded: RecentCache::new(DECODED_CAPACITY),
-            images,
+            images_dir,
             next_image: AtomicU64::new(0),
             current: Mutex::new(None),
         })
@@ -100,7 +100,7 @@ impl RocksState {
         self.write_buffer.write(|rows, applied| {
             let rows = rows.into_iter();
             let rows = rows.map(|row| (row.table.name(), &*row.key, row.value.as_deref()));
-            let position = (REPLICA, APPLIED, Some(applied));
+            let position = (REPLICA_TABLE, APPLIED_KEY, Some(applied));
             self.store.current().write(rows.chain([position]))
         })
     }
@@ -112,8 +112,8 @@ impl RocksState {
             table: Table::Side,
             what: error.to_string(),
         })?;
-        let applies_work = applied.is_some_and(wire::applied_with_work);
-        Ok(!applies_work && Headquarters::new(self, 0).was_used()?)
+        let applies_headquarters = applied.is_some_and(wire::applies_headquarters);
+        Ok(!applies_headquarters && Headquarters::new(self, 0).was_used()?)
     }
 
     /// Reads the state at one moment, while commits go on.
@@ -125,13 +125,13 @@ impl RocksState {
         let database = OnceCell::new();
         let snapshot = || database.get_or_init(|| self.store.current()).snapshot();
         let (pending, snapshot) = self.write_buffer.pending_with_snapshot(snapshot);
-        let frozen = TablesSnapshot {
+        let tables = TablesSnapshot {
             state: self,
             stored: StoredRows(snapshot),
             pending,
             commits,
         };
-        read(&frozen)
+        read(&tables)
     }
 
     /// Makes `image` the current one, unless a newer state was installed while it was made.
@@ -150,7 +150,7 @@ impl RocksState {
     fn new_path(&self) -> PathBuf {
         loop {
             let number = self.next_image.fetch_add(1, Ordering::Relaxed);
-            let path = self.images.join(format!("{number:08}"));
+            let path = self.images_dir.join(format!("{number:08}"));
             if !path.exists() {
                 return path;
             }
@@ -185,7 +185,8 @@ impl Tables for RocksState {
 
     fn accepts(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
         // Applying is the last check of a note.
-        self.verified.verifies_without_caching(key, text, line)
+        self.verified_lines
+            .verifies_without_caching(key, text, line)
     }
 
     fn recall(&self, hash: &Hash) -> Option<Shared> {
@@ -241,7 +242,11 @@ impl TablesSnapshot<'_> {
     fn applied(&self) -> Result<Option<Bytes>, store::Error> {
         match self.pending.applied() {
             Some(applied) => Ok(Some(applied.clone())),
-            None => Ok(self.stored.0.get(REPLICA, APPLIED)?.map(Bytes::from)),
+            None => Ok(self
+                .stored
+                .0
+                .get(REPLICA_TABLE, APPLIED_KEY)?
+                .map(Bytes::from)),
         }
     }
 }
@@ -265,7 +270,7 @@ impl Tables for TablesSnapshot<'_> {
     }
 
     fn accepts(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
-        self.state.verified.verifies(key, text, line)
+        self.state.verified_lines.verifies(key, text, line)
     }
 
     fn recall(&self, hash: &Hash) -> Option<Shared> {
@@ -283,8 +288,8 @@ impl Tables for TablesSnapshot<'_> {
 
     fn keep_roster(&self, new_roster: &Arc<Roster>) {
         let RocksState { cache, roster, .. } = self.state;
-        if let Ok(changed) = cache.last_change(self.commits, ROSTER_TABLES) {
-            roster.put(changed, Arc::clone(new_roster));
+        if let Ok(last_change) = cache.last_change(self.commits, ROSTER_TABLES) {
+            roster.put(last_change, Arc::clone(new_roster));
         }
     }
 }
@@ -365,7 +370,7 @@ fn image_file(file: CheckpointFile) -> ImageFile {
 }
 
 fn applied_in(store: &StateStore, path: &Path) -> io::Result<Option<Bytes>> {
-    let row = store.inspect(path)?.get(REPLICA, APPLIED)?;
+    let row = store.inspect(path)?.get(REPLICA_TABLE, APPLIED_KEY)?;
     Ok(row.map(Bytes::from))
 }
 

@@ -45,9 +45,9 @@ impl InProcessCluster {
         config.snapshot_every = 15;
         config.keep_entries = 15;
         config.snapshot_behind = 25;
-        let transport = Arc::new(Caller {
+        let transport = Arc::new(InProcessTransport {
             from: ordinal,
-            joined: self.clone(),
+            cluster: self.clone(),
         });
         let (log, state) = (Arc::new(disk.log()), Arc::new(disk.state()));
         let replica = Replica::start(config, log, state, transport).await.unwrap();
@@ -123,9 +123,9 @@ impl InProcessCluster {
 }
 
 /// The transport of one node.
-pub(crate) struct Caller {
+pub(crate) struct InProcessTransport {
     from: u64,
-    joined: InProcessCluster,
+    cluster: InProcessCluster,
 }
 
 /// One node's client for another.
@@ -133,24 +133,24 @@ pub(crate) struct Caller {
 pub(crate) struct InProcessClient {
     from: u64,
     to: u64,
-    joined: InProcessCluster,
+    cluster: InProcessCluster,
 }
 
-impl Transport for Caller {
+impl Transport for InProcessTransport {
     type Peer = InProcessClient;
 
     fn peer(&self, ordinal: u64, _node: &PeerNode, _lane: Lane) -> InProcessClient {
         InProcessClient {
             from: self.from,
             to: ordinal,
-            joined: self.joined.clone(),
+            cluster: self.cluster.clone(),
         }
     }
 }
 
 impl InProcessClient {
     fn inbound(&self) -> Result<Inbound<SimState>, PeerFailure> {
-        let network = self.joined.lock();
+        let network = self.cluster.lock();
         let is_open = !network.closed.contains(&(self.from, self.to));
         let inbound = network.running.get(&self.to).filter(|_| is_open).cloned();
         inbound.ok_or_else(|| PeerFailure::Unreachable("connection refused".to_owned()))
@@ -166,11 +166,11 @@ impl Peer for InProcessClient {
         &self,
         requests: BoxStream<'static, raft::AppendRequest>,
     ) -> Result<AppendResponses, PeerFailure> {
-        self.joined.lock().append_streams += 1;
+        self.cluster.lock().append_streams += 1;
         let link = self.clone();
         let requests = requests.take_while(move |request| {
             let is_large = !request.entries.is_empty();
-            let is_lost = is_large && link.joined.lock().losing_large == Some(link.from);
+            let is_lost = is_large && link.cluster.lock().losing_large == Some(link.from);
             ready(!is_lost && link.inbound().is_ok())
         });
         let answers = self
@@ -200,7 +200,7 @@ impl Peer for InProcessClient {
     ) -> Result<raft::SnapshotResponse, PeerFailure> {
         let inbound = self.inbound()?;
         let is_disk_full = {
-            let mut network = self.joined.lock();
+            let mut network = self.cluster.lock();
             network.snapshots += 1;
             network.is_disk_full
         };
@@ -225,7 +225,7 @@ impl Peer for InProcessClient {
     }
 
     async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
-        let losing = self.joined.lock().losing_large;
+        let losing = self.cluster.lock().losing_large;
         if losing == Some(self.from) {
             return pending().await;
         }

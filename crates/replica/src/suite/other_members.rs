@@ -42,7 +42,7 @@ pub(crate) struct OtherMembers {
 
 impl OtherMembers {
     /// Members that send a snapshot, with the last entry that each has applied.
-    pub(crate) fn giving(snapshots: impl IntoIterator<Item = (u64, LogId)>) -> Self {
+    pub(crate) fn with_snapshots(snapshots: impl IntoIterator<Item = (u64, LogId)>) -> Self {
         Self {
             snapshots: snapshots.into_iter().collect(),
             votes: BTreeMap::new(),

@@ -38,7 +38,7 @@ use crate::wire;
 /// Bytes of the log that are read in one step.
 const READ_BYTES: usize = 1 << 20;
 
-const TOO_FEW: &str =
+const TOO_FEW_VOTES: &str =
     "a power cut tore the log, and too few members with a complete log report their votes";
 
 /// Finds the newest vote that this node may have given, and saves it in the log.
@@ -78,8 +78,10 @@ pub(crate) async fn save_newest_vote<L: Log, S: State, T: Transport>(
             None => {
                 let end = log.bounds().map_err(Error::fatal)?.last;
                 let log_index = end.map(|last| last.index);
-                tracing::warn!(log_index, ?missing, "{TOO_FEW}");
-                return Err(Error::Unavailable { what: TOO_FEW });
+                tracing::warn!(log_index, ?missing, "{TOO_FEW_VOTES}");
+                return Err(Error::Unavailable {
+                    what: TOO_FEW_VOTES,
+                });
             }
         }
     }

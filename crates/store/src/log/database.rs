@@ -19,7 +19,7 @@ const ENTRIES: &str = "entries";
 const META: &str = "meta";
 const PURGED: &[u8] = b"purged";
 const OWNER: &[u8] = b"owner";
-const CALLER_PREFIX: u8 = b'm';
+const META_KEY_PREFIX: u8 = b'm';
 
 /// The open database.
 pub(super) struct LogDatabase {
@@ -150,9 +150,9 @@ impl LogDatabase {
     pub(super) fn metas(&self) -> Result<BTreeMap<String, Bytes>, Error> {
         let mut metas = BTreeMap::new();
         let mut iterator = self.database.raw_iterator_cf(self.family(META)?);
-        iterator.seek([CALLER_PREFIX]);
+        iterator.seek([META_KEY_PREFIX]);
         while let Some((key, value)) = iterator.item() {
-            let Some(name) = key.strip_prefix(&[CALLER_PREFIX]) else {
+            let Some(name) = key.strip_prefix(&[META_KEY_PREFIX]) else {
                 break;
             };
             let Ok(name) = std::str::from_utf8(name) else {
@@ -202,7 +202,7 @@ impl LogDatabase {
         key: &str,
         value: &[u8],
     ) -> Result<(), Error> {
-        let mut row = vec![CALLER_PREFIX];
+        let mut row = vec![META_KEY_PREFIX];
         row.extend_from_slice(key.as_bytes());
         batch.put_cf(self.family(META)?, row, value);
         Ok(())

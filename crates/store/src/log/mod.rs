@@ -300,16 +300,16 @@ impl LogDb {
             if plan.from_disk.is_empty() {
                 return Ok(plan.cached);
             }
-            let (mut entries, extent) = self.disk.entries(plan.from_disk.clone(), max_bytes)?;
+            let (mut entries, read_end) = self.disk.entries(plan.from_disk.clone(), max_bytes)?;
             // If there was a truncation or purge in between, the result mixes two logs, so it is
             // read again.
             if self.shared.generation() != plan.generation {
                 continue;
             }
-            if let ReadEnd::Missing(missing) = extent {
+            if let ReadEnd::Missing(missing) = read_end {
                 return Err(self.disk.missing_entry_error(missing));
             }
-            if extent == ReadEnd::EndOfRange {
+            if read_end == ReadEnd::EndOfRange {
                 let used: usize = entries.iter().map(|entry| entry.payload.len()).sum();
                 cache::extend_within(&mut entries, plan.cached, max_bytes.saturating_sub(used));
             }
@@ -340,7 +340,7 @@ impl LogDb {
 
     /// Saves the mark before the next entries, so that their flush shows that all files of the log can be written.
     pub fn request_mark_write(&self) {
-        self.shared.test_requested.store(true, Ordering::Relaxed);
+        self.shared.is_mark_requested.store(true, Ordering::Relaxed);
     }
 
     /// Why the writer stopped, if it has.

@@ -104,7 +104,7 @@ pub(super) struct SharedQueue {
     has_space: Condvar,
     flushed_end: AtomicU64,
     /// Whether a test of the disk waits for the next group.
-    pub(super) test_requested: AtomicBool,
+    pub(super) is_mark_requested: AtomicBool,
 }
 
 struct State {
@@ -140,7 +140,7 @@ impl SharedQueue {
     pub(super) fn new(contents: Contents, metas: BTreeMap<String, Bytes>) -> Self {
         let cache = LogCache::new(contents);
         Self {
-            test_requested: AtomicBool::new(false),
+            is_mark_requested: AtomicBool::new(false),
             flushed_end: AtomicU64::new(cache.flushed_end()),
             state: Mutex::new(State {
                 queue: VecDeque::new(),

@@ -29,7 +29,7 @@ use crate::files;
 
 const BLOCK_BYTES: usize = 32 << 10;
 const HEADER_BYTES: usize = 7;
-const MASK: u32 = 0xa282_ead8;
+const CRC_MASK: u32 = 0xa282_ead8;
 const WHOLE: u8 = 1;
 const FIRST: u8 = 2;
 const MIDDLE: u8 = 3;
@@ -116,7 +116,7 @@ struct WalReader {
     /// The last change before the first missing one; `None` where counting begins.
     complete_to: Option<u64>,
     /// The beginning of the write whose parts are being read.
-    head: Option<Vec<u8>>,
+    header: Option<Vec<u8>>,
     /// Whether this file has bytes that are no record, and whether such bytes come after its last
     /// complete write.
     unreadable: bool,
@@ -126,13 +126,13 @@ struct WalReader {
 
 impl WalReader {
     fn begin_file(&mut self) {
-        if !self.has_trailing_garbage && self.head.is_none() {
+        if !self.has_trailing_garbage && self.header.is_none() {
             // RocksDB deletes the files that it no longer needs from the newest to the oldest, so
             // one may be missing between two that end cleanly. RocksDB itself knows from the next
             // one's head whether it was needed.
             self.complete_to = None;
         }
-        self.head = None;
+        self.header = None;
         self.unreadable = false;
     }
 
@@ -146,7 +146,7 @@ impl WalReader {
                 // The length itself may be wrong, so the next record may begin anywhere.
                 self.unreadable = true;
                 self.has_trailing_garbage = true;
-                self.head = None;
+                self.header = None;
                 1
             };
             rest = rest.get(step..).unwrap_or_default();
@@ -154,43 +154,47 @@ impl WalReader {
     }
 
     fn read_record(&mut self, kind: u8, payload: &[u8]) {
-        let mut head = match kind {
+        let mut header = match kind {
             WHOLE | FIRST => Vec::with_capacity(WriteHeader::BYTES),
-            MIDDLE | LAST => match self.head.take() {
-                Some(head) => head,
+            MIDDLE | LAST => match self.header.take() {
+                Some(header) => header,
                 // The rest of a write whose beginning is missing.
                 None => return,
             },
             _ => return,
         };
-        let needed = WriteHeader::BYTES.saturating_sub(head.len());
-        head.extend(payload.iter().take(needed));
+        let needed = WriteHeader::BYTES.saturating_sub(header.len());
+        header.extend(payload.iter().take(needed));
         let is_complete = kind == WHOLE || kind == LAST;
-        if is_complete || head.len() == WriteHeader::BYTES {
-            self.check_write(&head, is_complete);
+        if is_complete || header.len() == WriteHeader::BYTES {
+            self.check_write(&header, is_complete);
         }
-        self.head = (!is_complete).then_some(head);
+        self.header = (!is_complete).then_some(header);
     }
 
     /// Compares a write with those before it, as soon as its head is known.
-    fn check_write(&mut self, head: &[u8], is_complete: bool) {
-        let Some(head) = WriteHeader::parse(head) else {
+    fn check_write(&mut self, header: &[u8], is_complete: bool) {
+        let Some(header) = WriteHeader::parse(header) else {
             return;
         };
-        let prior = head.first.saturating_sub(1);
-        let watermark = head.watermark.unwrap_or(Watermark {
+        let previous_change = header.first_change.saturating_sub(1);
+        let watermark = header.watermark.unwrap_or(Watermark {
             opened: 0,
-            flushed: if head.changes == 0 { 0 } else { prior },
+            flushed: if header.change_count == 0 {
+                0
+            } else {
+                previous_change
+            },
         });
         let complete_to = match self.complete_to {
             Some(complete_to) => complete_to,
             // If something before the first write is unreadable, at least the change before it is
             // missing.
-            None if self.unreadable => prior.saturating_sub(1),
-            None => prior,
+            None if self.unreadable => previous_change.saturating_sub(1),
+            None => previous_change,
         };
         let complete_to = complete_to.max(watermark.opened);
-        let missing = (complete_to < prior).then(|| complete_to.saturating_add(1));
+        let missing = (complete_to < previous_change).then(|| complete_to.saturating_add(1));
         self.condition = match missing {
             Some(missing) if missing <= watermark.flushed => WalCondition::Lost(missing),
             Some(_) => WalCondition::Torn,
@@ -198,7 +202,7 @@ impl WalReader {
             None => WalCondition::Intact,
         };
         self.complete_to = Some(if is_complete && missing.is_none() {
-            prior.saturating_add(head.changes.into())
+            previous_change.saturating_add(header.change_count.into())
         } else {
             complete_to
         });
@@ -210,8 +214,8 @@ impl WalReader {
 
 /// The beginning of a write.
 struct WriteHeader {
-    first: u64,
-    changes: u32,
+    first_change: u64,
+    change_count: u32,
     watermark: Option<Watermark>,
 }
 
@@ -222,8 +226,8 @@ impl WriteHeader {
         let (first, rest) = bytes.split_first_chunk::<8>()?;
         let (changes, rest) = rest.split_first_chunk::<4>()?;
         Some(Self {
-            first: u64::from_le_bytes(*first),
-            changes: u32::from_le_bytes(*changes),
+            first_change: u64::from_le_bytes(*first),
+            change_count: u32::from_le_bytes(*changes),
             watermark: Watermark::parse(rest),
         })
     }
@@ -239,7 +243,9 @@ fn parse_record(bytes: &[u8]) -> Option<(u8, &[u8])> {
     }
     let end = usize::from(u16::from_le_bytes(*length)).checked_add(1)?;
     let covered = covered.get(..end)?;
-    let masked = crc32c::crc32c(covered).rotate_right(15).wrapping_add(MASK);
+    let masked = crc32c::crc32c(covered)
+        .rotate_right(15)
+        .wrapping_add(CRC_MASK);
     (u32::from_le_bytes(*check) == masked).then(|| (kind, covered.get(1..).unwrap_or_default()))
 }
 
@@ -250,7 +256,9 @@ mod tests {
     fn record(kind: u8, payload: &[u8]) -> Vec<u8> {
         let mut covered = vec![kind];
         covered.extend_from_slice(payload);
-        let sum = crc32c::crc32c(&covered).rotate_right(15).wrapping_add(MASK);
+        let sum = crc32c::crc32c(&covered)
+            .rotate_right(15)
+            .wrapping_add(CRC_MASK);
         let length = u16::try_from(payload.len()).unwrap();
         [&sum.to_le_bytes()[..], &length.to_le_bytes(), &covered].concat()
     }

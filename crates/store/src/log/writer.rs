@@ -152,7 +152,7 @@ impl Writer {
 
     fn write(&mut self, group: &[AcceptedOperation]) -> Result<GroupCommit, Error> {
         // Tests must not take the time of a disk that is slow already.
-        if self.shared.test_requested.swap(false, Ordering::Relaxed)
+        if self.shared.is_mark_requested.swap(false, Ordering::Relaxed)
             && self.marked_at.elapsed() >= MARK_INTERVAL
             && self.mark_interval < SLOWEST_MARK_INTERVAL / 2
         {

@@ -40,7 +40,7 @@ pub struct StateStore {
     /// The generation of the current state. It is locked during an installation.
     generation: Mutex<u64>,
     /// How many snapshots have begun to arrive.
-    received: AtomicU64,
+    incoming_count: AtomicU64,
 }
 
 impl StateStore {
@@ -76,7 +76,7 @@ impl StateStore {
             cache,
             current: RwLock::new(Arc::new(database)),
             generation: Mutex::new(generation),
-            received: AtomicU64::new(0),
+            incoming_count: AtomicU64::new(0),
         })
     }
 
@@ -101,7 +101,7 @@ impl StateStore {
     /// next start does.
     pub fn receive(&self) -> Result<PathBuf, Error> {
         let (prefix, suffix) = INCOMING_AFFIXES;
-        let number = self.received.fetch_add(1, Ordering::Relaxed);
+        let number = self.incoming_count.fetch_add(1, Ordering::Relaxed);
         let incoming = self.folder.join(format!("{prefix}{number}.{suffix}"));
         files::remove_tree(&incoming)?;
         make_directory(&incoming)?;
@@ -113,9 +113,9 @@ impl StateStore {
     /// When this returns, the new state survives a power cut. If it fails, the old one is still current. The old one is
     /// deleted when its last user drops it.
     pub fn install(&self, incoming: &Path) -> Result<Arc<StateDb>, Error> {
-        let installed = self.generation.lock();
-        let mut installed = installed.unwrap_or_else(PoisonError::into_inner);
-        let generation = installed.saturating_add(1);
+        let current_generation = self.generation.lock();
+        let mut current_generation = current_generation.unwrap_or_else(PoisonError::into_inner);
+        let generation = current_generation.saturating_add(1);
         let path = generation_path(&self.folder, generation);
         files::sync_tree(incoming)?;
         files::remove_tree(&path)?;
@@ -131,7 +131,7 @@ impl StateStore {
         };
         // A crash before this write leaves the old state, a crash after it the new one.
         write_pointer(&self.pointer, generation)?;
-        *installed = generation;
+        *current_generation = generation;
         let mut current = self.current.write().unwrap_or_else(PoisonError::into_inner);
         let old = std::mem::replace(&mut *current, Arc::clone(&database));
         drop(current);

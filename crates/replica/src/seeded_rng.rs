@@ -11,15 +11,15 @@ use openraft_rt_tokio::TokioRuntime;
 
 /// Gives each entry into openraft its own seed.
 #[derive(Debug)]
-pub(crate) struct Seeds(AtomicU64);
+pub(crate) struct SeededRng(AtomicU64);
 
-impl Seeds {
+impl SeededRng {
     pub(crate) fn new(seed: u64) -> Self {
         Self(AtomicU64::new(seed))
     }
 
     /// Runs `work` with its own random numbers. Tasks that openraft spawns within inherit them.
-    pub(crate) fn scope<F: Future>(&self, work: F) -> TaskLocalFuture<Cell<u64>, F> {
+    pub(crate) fn run_seeded<F: Future>(&self, work: F) -> TaskLocalFuture<Cell<u64>, F> {
         let seed = self.0.fetch_add(1, Ordering::Relaxed);
         DeterministicRng::<TokioRuntime>::scope(seed, work)
     }
