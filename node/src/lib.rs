@@ -85,7 +85,7 @@ fn has_test_fault(name: &str) -> bool {
 }
 
 /// The build that may or may not take part: [`VERSION`], or another name if a test asks for a node of another build.
-fn build() -> &'static str {
+fn build_name() -> &'static str {
     if has_test_fault("other-build") {
         "other-build"
     } else {
@@ -128,7 +128,7 @@ pub(crate) struct Core {
     /// How far apart the machines are: the configured heartbeat as a multiple of the default one, and at least 1.
     pub(crate) latency_factor: u64,
     /// The rule level that a release must know to use this data directory, as far as this run has written it to disk.
-    pub(crate) required_level: AtomicU32,
+    pub(crate) required_rule_level: AtomicU32,
     /// Administrators' orders that this node has already seen.
     pub(crate) seen_orders: SeenOrders,
     /// Commands that wait to be proposed.
@@ -228,7 +228,7 @@ impl Core {
             rollback_window: Duration::from_secs(config.upgrade.way_back_seconds),
             latency_factor: (config.raft.heartbeat_ms / config::Raft::default().heartbeat_ms)
                 .max(1),
-            required_level: AtomicU32::new(0),
+            required_rule_level: AtomicU32::new(0),
             seen_orders: SeenOrders::default(),
             next_batch: NextBatch::default(),
             awaited_receipts: AwaitedReceipts::default(),
@@ -370,13 +370,13 @@ impl Core {
     }
 
     /// Whether this cluster has begun: the active manifest has this node's own origin.
-    pub(crate) fn has_begun(&self) -> Result<bool, ReadError> {
+    pub(crate) fn has_log_begun(&self) -> Result<bool, ReadError> {
         Ok(self.has_own_manifest()? == Some(true))
     }
 
     /// Whether this log is meant to give receipts now: it has begun, and no recovery has replaced it.
     pub(crate) fn gives_receipts(&self) -> bool {
-        self.has_begun().is_ok_and(|has_begun| has_begun) && !self.disk.retirement.is_retired()
+        self.has_log_begun().is_ok_and(|has_begun| has_begun) && !self.disk.retirement.is_retired()
     }
 
     /// The number of leaves that this node has applied.
@@ -450,10 +450,10 @@ impl Core {
         self.observations()
             .clocks
             .record(peer, clock, own_time, now);
-        let lead = i128::from(clock.get()).saturating_sub(own_time.as_secs().into());
-        let lead = i64::try_from(lead).unwrap_or(i64::MAX);
+        let skew_seconds = i128::from(clock.get()).saturating_sub(own_time.as_secs().into());
+        let skew_seconds = i64::try_from(skew_seconds).unwrap_or(i64::MAX);
         if let Some(name) = self.name_of(peer) {
-            self.metrics.peer_clock_skew.set(&name, lead);
+            self.metrics.peer_clock_skew.set(&name, skew_seconds);
         }
     }
 

@@ -162,9 +162,9 @@ fn run(options: &Options) -> Result<(), StartError> {
     let stdout = QueuedOutput::start(std::io::stdout());
     let stdout = stdout.map_err(|error| system_error("start logging", error))?;
     let format = config.log.format.into();
-    let levels = logging::init(format, &filter(&config), traces.as_ref(), stdout.clone())
+    let log_filter = logging::init(format, &filter(&config), traces.as_ref(), stdout.clone())
         .map_err(|error| system_error("start logging", std::io::Error::other(error)))?;
-    let reload = || set_level(&levels, &options.config);
+    let reload = || set_level(&log_filter, &options.config);
     let result = runtime.block_on(run_node(config, reload));
     if let Some(traces) = traces {
         traces.end();
@@ -219,12 +219,12 @@ fn filter(config: &Config) -> String {
 }
 
 /// Applies the log level from the configuration file. Other changes in the file need a restart.
-fn set_level(levels: &FilterHandle, file: &Path) {
+fn set_level(log_filter: &FilterHandle, file: &Path) {
     let config = match Config::load(file) {
         Ok(config) => config,
         Err(error) => return tracing::error!(%error, "the log level is unchanged"),
     };
-    match levels.set(&filter(&config)) {
+    match log_filter.set(&filter(&config)) {
         Ok(()) => tracing::info!(level = config.log.level, "the log level was reloaded"),
         Err(error) => tracing::error!(%error, "the log level is unchanged"),
     }

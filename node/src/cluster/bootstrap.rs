@@ -90,36 +90,36 @@ impl InitialMembers {
             )));
         }
         let admitted = core.disk.membership.admit(self.hash());
-        admitted.map_err(|error| admit_status(core, &error))
+        admitted.map_err(|error| to_status(core, &error))
     }
 
     /// Founds the cluster, unless that was done before. Returns what every member supports, or what the first
     /// release did if the members were not asked.
-    pub(crate) async fn found_cluster(&self, core: &Arc<Core>) -> Result<ReleaseFeatures, Status> {
+    pub(crate) async fn create_cluster(&self, core: &Arc<Core>) -> Result<ReleaseFeatures, Status> {
         if core.is_initialized() {
             return Ok(ReleaseFeatures::FIRST_RELEASE);
         }
         let hash = self.hash();
         let agreed = core.disk.membership.agree(hash);
-        agreed.map_err(|error| admit_status(core, &error))?;
+        agreed.map_err(|error| to_status(core, &error))?;
         let peers = self.0.iter();
         let peers = peers.filter(|(ordinal, _)| **ordinal != core.whoami.ordinal);
-        let mut support = ReleaseFeatures::THIS_RELEASE;
+        let mut features = ReleaseFeatures::THIS_RELEASE;
         for (ordinal, node) in peers {
             let response = core.peers.agree(*ordinal, node, hash).await;
-            let peer_support = response.map_err(|why| {
+            let peer_features = response.map_err(|why| {
                 Status::failed_precondition(format!(
                     "the cluster was not founded because node {ordinal} does not agree: {why}"
                 ))
             })?;
-            support.level = support.level.min(peer_support.level);
-            support.restores_amendments &= peer_support.restores_amendments;
+            features.level = features.level.min(peer_features.level);
+            features.restores_amendments &= peer_features.restores_amendments;
         }
         tracing::info!(members = self.0.len(), "founding the cluster");
         core.disk.allowed_builds.mark_synced();
         let founded = core.replica.initialize(self.0.clone()).await;
         founded.map_err(|error| Status::failed_precondition(error.to_string()))?;
-        Ok(support)
+        Ok(features)
     }
 }
 
@@ -131,13 +131,13 @@ pub(crate) fn agree(core: &Core, members_hash: Hash) -> Result<(), Status> {
         ));
     }
     let agreed = core.disk.membership.agree(members_hash);
-    agreed.map_err(|error| admit_status(core, &error))?;
+    agreed.map_err(|error| to_status(core, &error))?;
     // A cluster that begins now has no freeze yet.
     core.disk.allowed_builds.mark_synced();
     Ok(())
 }
 
-fn admit_status(core: &Core, error: &AdmitError) -> Status {
+fn to_status(core: &Core, error: &AdmitError) -> Status {
     match error {
         AdmitError::WrongState(_) => Status::failed_precondition(error.to_string()),
         AdmitError::Disk(cause) => {

@@ -63,29 +63,34 @@ pub(crate) fn dedup_and_verify(bundle: &mut v1::Bundle, genesis: Hash) -> Result
 }
 
 /// Checks that every version is signed by the authority of the first one, or by an authority that follows from it.
-fn check_all_signed(genesis: Manifest, mut unsigned: Vec<SignedNote>) -> Result<(), Status> {
-    let mut chain = vec![genesis];
+fn check_all_signed(genesis: Manifest, mut unverified: Vec<SignedNote>) -> Result<(), Status> {
+    let mut authorities = vec![genesis];
     // The number of authorities that the remaining versions were already checked against.
     let mut tried_count = 0;
-    while !unsigned.is_empty() {
-        let untried = chain.get(tried_count..).unwrap_or_default();
-        let (signed, rest): (Vec<_>, Vec<_>) = unsigned.into_iter().partition(|note| {
+    while !unverified.is_empty() {
+        let untried = authorities.get(tried_count..).unwrap_or_default();
+        let (signed, rest): (Vec<_>, Vec<_>) = unverified.into_iter().partition(|note| {
             let mut untried = untried.iter();
             untried.any(|version| version.endorses(note).is_ok())
         });
-        unsigned = rest;
-        tried_count = chain.len();
-        let Some(unsigned_note) = unsigned.first() else {
+        unverified = rest;
+        tried_count = authorities.len();
+        let Some(unverified_note) = unverified.first() else {
             return Ok(());
         };
         for note in &signed {
             let version = parse_manifest(note)?;
-            if !chain.iter().any(|other| same_authority(other, &version)) {
-                chain.push(version);
+            if !authorities
+                .iter()
+                .any(|other| same_authority(other, &version))
+            {
+                authorities.push(version);
             }
         }
-        if chain.len() == tried_count {
-            let why = chain.last().and_then(|it| it.endorses(unsigned_note).err());
+        if authorities.len() == tried_count {
+            let why = authorities
+                .last()
+                .and_then(|it| it.endorses(unverified_note).err());
             let why = why.map(|why| format!(": {why}")).unwrap_or_default();
             return Err(Status::permission_denied(format!(
                 "the election's authority has not signed a version of the bundle{why}"

@@ -73,7 +73,7 @@ pub(crate) fn check(
         )));
     };
     let manifest = version.manifest().clone();
-    whoami::check_node_line(&core.whoami, &core.disk.public_keys, &manifest)
+    whoami::check_manifest_entry(&core.whoami, &core.disk.public_keys, &manifest)
         .map_err(|error| Status::failed_precondition(error.to_string()))?;
     let note = bundle
         .manifests
@@ -150,15 +150,15 @@ impl RecoveryPlan {
     pub(crate) async fn finish(
         &self,
         core: &Arc<Core>,
-        support: ReleaseFeatures,
+        features: ReleaseFeatures,
     ) -> Result<Outcome, Status> {
         let mut files = self.files_of(&self.manifest);
         let mut amendments_left = self.amendments.clone();
-        if support.restores_amendments || self.has_safeguards {
+        if features.restores_amendments || self.has_safeguards {
             files.append(&mut amendments_left);
         }
         let command = Command::manifest(core.command_time(), self.note.clone(), files);
-        let outcome = submission::record_at_founding(core, command, support.level).await?;
+        let outcome = submission::record_at_founding(core, command, features.level).await?;
         if outcome.leaf().is_some() {
             for note in amendments_left {
                 let command = Command::note(core.command_time(), note);

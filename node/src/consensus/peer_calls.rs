@@ -133,7 +133,7 @@ impl PeerCalls {
     }
 
     /// Forwards a command of headquarters to `peer`, the presumed leader.
-    pub(crate) async fn forward_work(
+    pub(crate) async fn forward_desk_command(
         &self,
         peer: u64,
         command: Bytes,

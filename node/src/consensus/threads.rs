@@ -24,16 +24,18 @@ impl ConsensusRuntime {
     /// priority over the node's other threads, because it would have to wait for them on a machine whose cores are all
     /// busy.
     pub(crate) fn start() -> Result<Self, StartError> {
-        let (is_first, is_first_name) = (AtomicBool::new(true), AtomicBool::new(true));
+        let (is_first_started, is_first_named) = (AtomicBool::new(true), AtomicBool::new(true));
         tokio::runtime::Builder::new_multi_thread()
             .worker_threads(1)
             .max_blocking_threads(8)
             .thread_name_fn(move || {
-                let is_worker = is_first_name.swap(false, Ordering::Relaxed);
+                let is_worker = is_first_named.swap(false, Ordering::Relaxed);
                 if is_worker { "consensus" } else { "apply" }.to_owned()
             })
             .on_thread_start(move || {
-                if is_first.swap(false, Ordering::Relaxed) && rustix::process::nice(NICE).is_err() {
+                if is_first_started.swap(false, Ordering::Relaxed)
+                    && rustix::process::nice(NICE).is_err()
+                {
                     tracing::info!(
                         "consensus gets no priority; `LimitNICE=-10` of the service would allow it"
                     );

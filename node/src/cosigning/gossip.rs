@@ -125,7 +125,7 @@ fn own_gossip(core: &Core, tables: &TablesSnapshot<'_>) -> Result<GossipResponse
         completed: completed.as_ref().map(encode).unwrap_or_default(),
         freeze: core.disk.allowed_builds.bytes().into(),
         work: true,
-        excluded: is_excluded(core),
+        excluded: is_build_excluded(core),
         rule_level: RuleLevel::NEWEST.get(),
         ..GossipResponse::default()
     })
@@ -165,7 +165,7 @@ pub(crate) fn handle_request(
         {
             let checkpoints = &core.disk.checkpoints;
             core.peer_records
-                .find_signature(from, &line.cosigner, checkpoints);
+                .record_newest_signature(from, &line.cosigner, checkpoints);
         }
         core.peer_records.fill_response(from, &mut own_gossip);
         if compare_at.is_empty() {
@@ -179,17 +179,17 @@ pub(crate) fn handle_request(
 }
 
 /// Whether a freeze would stop this build from starting again.
-fn is_excluded(core: &Core) -> bool {
+fn is_build_excluded(core: &Core) -> bool {
     core.disk
         .allowed_builds
-        .check_build(crate::build())
+        .check_build(crate::build_name())
         .is_err()
 }
 
 /// Records a peer's build, capabilities and clock as soon as they arrive.
 fn record_presence(core: &Core, peer: u64, peer_gossip: &GossipResponse) {
     core.observations()
-        .record_work_support(peer, peer_gossip.work);
+        .record_hq_support(peer, peer_gossip.work);
     core.observations()
         .record_excluded(peer, peer_gossip.excluded);
     core.record_rule_level(peer, peer_gossip.rule_level);
@@ -205,8 +205,8 @@ fn compare(
 ) -> Result<DigestMatches, Fault> {
     let view = &View::new(tables);
     // These heads were larger than this node's tree when they arrived.
-    let due_heads = core.gossip().due(view.tree_size()?);
-    for head in &due_heads {
+    let deferred_heads = core.gossip().due(view.tree_size()?);
+    for head in &deferred_heads {
         tree_heads::evaluate(core, view, head)?;
     }
     for published in [&peer_gossip.completed, &peer_gossip.published] {
@@ -216,10 +216,10 @@ fn compare(
     }
     let digests = peer_gossip.digests.into_iter().chain(peer_gossip.compared);
     let matches = state_digests::compare(core, tables, digests)?;
-    let head = compare_signed(core, view, from, &peer_gossip.signed)?;
+    let head_comparison = compare_signed(core, view, from, &peer_gossip.signed)?;
     let now = core.uptime();
-    let states = core.gossip().exchange(from, &matches, head, now);
-    handle_comparison(core, view, from, states)?;
+    let state_comparison = core.gossip().exchange(from, &matches, head_comparison, now);
+    handle_comparison(core, view, from, state_comparison)?;
     restrict_builds::receive(core, view, from, &peer_gossip.freeze)?;
     Ok(matches)
 }
@@ -403,9 +403,9 @@ fn handle_comparison<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     from: u64,
-    states: StateComparison,
+    state_comparison: StateComparison,
 ) -> Result<(), Fault> {
-    match states {
+    match state_comparison {
         StateComparison::Nothing | StateComparison::Agrees => return Ok(()),
         StateComparison::Unconfirmed(position) => {
             tracing::info!(

@@ -58,14 +58,14 @@ const REPUBLISH_PAUSE: Duration = Duration::from_millis(200);
 pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
     let mut status = core.replica.watch();
-    let mut late = LateRounds::new();
+    let mut late_rounds = LateRounds::new();
     let (mut collecting, mut open_sizes) = (JoinSet::new(), BTreeSet::new());
     // This is a fixed time, not a pause: any change of the status or the tree restarts the loop.
-    let mut completion = Instant::now() + COMPLETION_INTERVAL;
+    let mut repeat_at = Instant::now() + COMPLETION_INTERVAL;
     loop {
         let leads = status.borrow_and_update().role == Role::Leader;
         let size = TreeSize::new(applied.borrow_and_update().tree_size);
-        late.publish_due(&core);
+        late_rounds.publish_due(&core);
         let published = core.disk.checkpoints.newest_size();
         open_sizes.retain(|open| *open > published);
         let newest = open_sizes.last().copied().unwrap_or(published);
@@ -77,10 +77,10 @@ pub(crate) async fn run(core: Arc<Core>) {
             } else {
                 sleep(PAUSE).await;
             }
-            completion = Instant::now() + COMPLETION_INTERVAL;
+            repeat_at = Instant::now() + COMPLETION_INTERVAL;
             continue;
         }
-        let idle = leads && late.rounds.is_empty() && open_sizes.is_empty();
+        let idle = leads && late_rounds.rounds.is_empty() && open_sizes.is_empty();
         tokio::select! {
             changed = applied.changed() => if changed.is_err() { return },
             changed = status.changed() => if changed.is_err() { return },
@@ -88,17 +88,17 @@ pub(crate) async fn run(core: Arc<Core>) {
                 let Some((size, round)) = propagate_panic(result) else { return };
                 let was_last = open_sizes.remove(&size) && open_sizes.is_empty();
                 match round {
-                    Some(round) => late.wait_for_more(&core, round),
+                    Some(round) => late_rounds.wait_for_more(&core, round),
                     None if was_last => sleep(PAUSE).await,
                     None => {}
                 }
             }
-            Some(_ended) = late.rounds.join_next() => {}
-            Some(extended) = late.lines.recv() => late.offer(extended),
-            () = sleep_until(late.due), if late.extended.is_some() => {}
-            () = sleep_until(completion), if idle => {
-                completion = Instant::now() + COMPLETION_INTERVAL;
-                late.complete_newest(&core).await;
+            Some(_ended) = late_rounds.rounds.join_next() => {}
+            Some(extended) = late_rounds.lines.recv() => late_rounds.keep_if_newest(extended),
+            () = sleep_until(late_rounds.due), if late_rounds.extended.is_some() => {}
+            () = sleep_until(repeat_at), if idle => {
+                repeat_at = Instant::now() + COMPLETION_INTERVAL;
+                late_rounds.complete_newest(&core).await;
             }
         }
     }
@@ -165,8 +165,8 @@ impl LateRounds {
             return;
         };
         let nodes = active.nodes().iter();
-        let signed = nodes.filter(|node| newest.line_of(&node.cosigner).is_some());
-        if signed.count() < active.manifest.final_quorum()
+        let signers = nodes.filter(|node| newest.line_of(&node.cosigner).is_some());
+        if signers.count() < active.manifest.final_quorum()
             && let Some(round) = Round::run(core, size).await
         {
             self.wait_for_more(core, round);
@@ -194,7 +194,7 @@ impl LateRounds {
     /// Publishes the checkpoint with its new lines again, if it is time.
     fn publish_due(&mut self, core: &Arc<Core>) {
         while let Ok(extended) = self.lines.try_recv() {
-            self.offer(extended);
+            self.keep_if_newest(extended);
         }
         let now = Instant::now();
         if now >= self.due
@@ -205,7 +205,7 @@ impl LateRounds {
         }
     }
 
-    fn offer(&mut self, extended: ExtendedCheckpoint) {
+    fn keep_if_newest(&mut self, extended: ExtendedCheckpoint) {
         let size = |extended: &ExtendedCheckpoint| extended.signed.checkpoint().size;
         let known = self.extended.as_ref().map(size);
         if known <= Some(size(&extended)) {
@@ -293,12 +293,12 @@ impl Round {
                 );
             let (name, key) = (own.id.to_string(), own.cosigner.clone());
             // A timeout of zero would still wait for the timer's next millisecond.
-            let first = if max_wait.is_zero() {
+            let own_answer = if max_wait.is_zero() {
                 None
             } else {
                 timeout(max_wait, &mut own_task).await.ok()
             };
-            match first {
+            match own_answer {
                 Some(Ok(result)) => {
                     if self.add_reply(core, (name, key, Ok(result))) {
                         self.own_line = OwnLine::InRequests;
@@ -307,8 +307,8 @@ impl Round {
                 }
                 Some(Err(_interrupted)) => {}
                 None => {
-                    let late = async { own_task.await.map_err(|error| error.to_string()) };
-                    self.replies.spawn(async { (name, key, late.await) });
+                    let late_answer = async { own_task.await.map_err(|error| error.to_string()) };
+                    self.replies.spawn(async { (name, key, late_answer.await) });
                 }
             }
         }

@@ -33,8 +33,8 @@ impl SnapshotCheck {
         published: Option<&SignedCheckpoint>,
     ) -> Result<(), String> {
         let current = Arc::downgrade(&state.database());
-        let mut vetted = lock(&self.0);
-        if vetted.ptr_eq(&current) {
+        let mut last_checked = lock(&self.0);
+        if last_checked.ptr_eq(&current) {
             return Ok(());
         }
         tracing::info!("checking a state that came as a snapshot");
@@ -57,7 +57,7 @@ impl SnapshotCheck {
         if current.ptr_eq(&Arc::downgrade(&database)) {
             database.set_vetted().map_err(|error| error.to_string())?;
         }
-        *vetted = current;
+        *last_checked = current;
         Ok(())
     }
 }

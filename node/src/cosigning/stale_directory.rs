@@ -42,13 +42,23 @@ impl PeerRecords {
     }
 
     /// Records the newest published checkpoint with a line of `key`. This node may have restarted since it came.
-    pub(crate) fn find_signature(&self, peer: u64, key: &VerifierKey, checkpoints: &Checkpoints) {
-        let below = |size: u64| {
+    pub(crate) fn record_newest_signature(
+        &self,
+        peer: u64,
+        key: &VerifierKey,
+        checkpoints: &Checkpoints,
+    ) {
+        let checkpoint_below = |size: u64| {
             let size = TreeSize::new(size.checked_sub(1)?);
             checkpoints.newest_within(size).ok()?
         };
-        let all = std::iter::successors(below(u64::MAX), |it| below(it.checkpoint().size.get()));
-        if let Some(signed) = all.take(MAX_SEARCHED).find(|it| it.line_of(key).is_some()) {
+        let newest_first = std::iter::successors(checkpoint_below(u64::MAX), |it| {
+            checkpoint_below(it.checkpoint().size.get())
+        });
+        if let Some(signed) = newest_first
+            .take(MAX_SEARCHED)
+            .find(|it| it.line_of(key).is_some())
+        {
             self.record_signed(peer, &signed);
         }
     }

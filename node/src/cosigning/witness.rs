@@ -126,7 +126,7 @@ impl WitnessClient {
         let mut newest = core.disk.checkpoints.watch();
         let mut status = core.replica.watch();
         let mut pause = MIN_RETRY_PAUSE;
-        let mut was_behind = false;
+        let mut had_size_mismatch = false;
         loop {
             let checkpoint = newest.borrow_and_update().clone();
             status.mark_unchanged();
@@ -135,7 +135,7 @@ impl WitnessClient {
                     let next = self.next_checkpoint(&core, newest);
                     match self.request_signature(&core, &next).await {
                         Ok(RequestResult::Signed) => {
-                            (pause, was_behind, self.has_conflict) =
+                            (pause, had_size_mismatch, self.has_conflict) =
                                 (MIN_RETRY_PAUSE, false, false);
                             Some(SUCCESS_PAUSE)
                         }
@@ -144,8 +144,8 @@ impl WitnessClient {
                             None
                         }
                         // The first such answer tells the witness's size. If it comes again, the request has failed.
-                        Ok(RequestResult::SizeMismatch) if !was_behind => {
-                            was_behind = true;
+                        Ok(RequestResult::SizeMismatch) if !had_size_mismatch => {
+                            had_size_mismatch = true;
                             Some(SUCCESS_PAUSE)
                         }
                         result => {
@@ -225,7 +225,7 @@ impl WitnessClient {
         let floor = TreeSize::new(self.old_size.get().saturating_sub(1));
         let floor = floor.max(self.signed_size);
         match core.disk.checkpoints.witnessable_above(floor) {
-            Ok(Some(strong)) => Arc::new(strong),
+            Ok(Some(witnessable)) => Arc::new(witnessable),
             Ok(None) => newest,
             Err(error) => {
                 tracing::warn!(%error, "the published checkpoints cannot be read");

@@ -47,7 +47,7 @@ pub(crate) struct DirectoryMembership {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Membership {
-    Outside,
+    NotAdmitted,
     /// Admitted before the cluster started, to start with these members.
     Founder {
         members: Hash,
@@ -75,7 +75,7 @@ impl DirectoryMembership {
             return Err(exclusion_error(reason.trim()));
         }
         let membership = match &text {
-            None => Membership::Outside,
+            None => Membership::NotAdmitted,
             Some(text) => Membership::parse(text).ok_or_else(|| StartError::Identity {
                 what: format!(
                     "this version cannot read `{}`: it does not say with which members this \
@@ -93,11 +93,11 @@ impl DirectoryMembership {
     /// Shuts the directory out, now and at every start. This takes effect immediately, even if it cannot be saved to
     /// disk.
     pub(crate) fn exclude(&self, reason: &str) -> StartError {
-        *lock(&self.membership) = Membership::Outside;
+        *lock(&self.membership) = Membership::NotAdmitted;
         let saved = blocking::in_place(|| {
             let file = lock(&self.file);
             // A change that was in progress must not admit it again.
-            *lock(&self.membership) = Membership::Outside;
+            *lock(&self.membership) = Membership::NotAdmitted;
             file.replace_checksummed(&format!("{EXCLUDED}{reason}\n"))
         });
         if let Err(error) = saved {
@@ -108,7 +108,7 @@ impl DirectoryMembership {
 
     /// Whether this node accepts calls from other nodes.
     pub(crate) fn is_admitted(&self) -> bool {
-        *lock(&self.membership) != Membership::Outside
+        *lock(&self.membership) != Membership::NotAdmitted
     }
 
     /// Admits the directory to a new cluster with these members, given by their hash. The members can be changed until
@@ -123,7 +123,7 @@ impl DirectoryMembership {
             Membership::Joined => Err(AdmitError::WrongState(
                 "this node was already admitted to a running cluster",
             )),
-            Membership::Outside | Membership::Founder { .. } => Ok(Membership::Founder {
+            Membership::NotAdmitted | Membership::Founder { .. } => Ok(Membership::Founder {
                 members,
                 agreed: false,
             }),
@@ -139,7 +139,7 @@ impl DirectoryMembership {
                     agreed: true,
                 })
             }
-            Membership::Founder { .. } | Membership::Joined | Membership::Outside => Err(
+            Membership::Founder { .. } | Membership::Joined | Membership::NotAdmitted => Err(
                 AdmitError::WrongState("this node was not admitted to a cluster of these members"),
             ),
         })
@@ -148,7 +148,7 @@ impl DirectoryMembership {
     /// Admits a directory that an order has added to a running cluster.
     pub(crate) fn join(&self) -> Result<(), store::Error> {
         self.change(|membership| match membership {
-            Membership::Outside => Ok(Membership::Joined),
+            Membership::NotAdmitted => Ok(Membership::Joined),
             Membership::Founder { .. } | Membership::Joined => Ok(membership),
         })
     }
@@ -174,7 +174,7 @@ impl DirectoryMembership {
 impl Membership {
     fn text(&self) -> String {
         match self {
-            Self::Outside => String::new(),
+            Self::NotAdmitted => String::new(),
             Self::Joined => JOINED.to_owned(),
             Self::Founder { members, agreed } => {
                 let agreed = if *agreed { "agreed\n" } else { "" };
@@ -208,11 +208,11 @@ fn exclusion_error(reason: &str) -> StartError {
 
 /// Checks calls from peers: first whether this node takes part, then the caller's name.
 pub(crate) fn peer_check(
-    admitted: Arc<DirectoryMembership>,
+    membership: Arc<DirectoryMembership>,
     check_name: CertificateCheck,
 ) -> CertificateCheck {
     Arc::new(move |extensions, from| {
-        if !admitted.is_admitted() {
+        if !membership.is_admitted() {
             return Err(
                 "this node's data directory is new and was not admitted to the cluster".to_owned(),
             );

@@ -215,7 +215,7 @@ pub(crate) async fn check_with_members(
         }
         disk.allowed_builds.mark_synced();
     }
-    disk.allowed_builds.check_build(crate::build())
+    disk.allowed_builds.check_build(crate::build_name())
 }
 
 /// `None` if the member does not answer.
@@ -315,7 +315,7 @@ fn check_state(
         // A recovery was interrupted. The directory has this node's origin, but the leaves so far come from the
         // previous log, whose manifest has no line for this node.
         Some(active) if active.manifest.origin != whoami.origin => Ok(()),
-        Some(active) => whoami::check_node_line(whoami, keys, &active.manifest),
+        Some(active) => whoami::check_manifest_entry(whoami, keys, &active.manifest),
         None => Err(broken_error("there are leaves and no manifest".to_owned())),
     }
 }

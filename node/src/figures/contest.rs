@@ -39,8 +39,10 @@ pub(crate) fn choose_if_named(core: &Core, query: &str) -> Result<Option<Contest
 }
 
 fn find_contest(rules: Option<&Rules>, query: &str) -> Result<Option<ContestId>, ContestError> {
-    let parts = rules.into_iter().flat_map(Rules::parts);
-    let mut ids = parts.filter_map(Rules::contest).map(|contest| contest.id);
+    let contest_rules = rules.into_iter().flat_map(Rules::parts);
+    let mut ids = contest_rules
+        .filter_map(Rules::contest)
+        .map(|contest| contest.id);
     if query.is_empty() {
         return Ok(ids.next());
     }
@@ -69,8 +71,8 @@ impl ContestNames {
     pub(crate) fn read<T: Tables>(view: &View<'_, T>) -> Result<Self, Fault> {
         let mut names = Self::default();
         let rules = view.of_contest(None).shared_rules()?;
-        let parts = rules.iter().flat_map(|rules| rules.parts());
-        for contest in parts.filter_map(Rules::contest) {
+        let contest_rules = rules.iter().flat_map(|rules| rules.parts());
+        for contest in contest_rules.filter_map(Rules::contest) {
             if Some(contest.id) == view.contest() {
                 names.current = encode_name(contest);
             } else {
@@ -102,6 +104,9 @@ pub(crate) fn unit_contests<T: Tables>(
         Some(unit) => Some(rules.of_unit(unit)),
         None => view.unit(id)?.map(|closed| rules.of_unit(&closed.unit)),
     };
-    let parts = unit_rules.into_iter().flat_map(Rules::parts);
-    Ok(parts.filter_map(Rules::contest).map(|it| it.id).collect())
+    let contest_rules = unit_rules.into_iter().flat_map(Rules::parts);
+    Ok(contest_rules
+        .filter_map(Rules::contest)
+        .map(|it| it.id)
+        .collect())
 }

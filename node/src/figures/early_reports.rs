@@ -18,18 +18,19 @@ pub(super) fn find<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Vec<Ear
     };
     let opens = active.manifest.opens;
     let checkpoints = &core.disk.checkpoints;
-    let first_timely = checkpoints.first_size_since(opens).unwrap_or(size);
+    let size_at_opening = checkpoints.first_size_since(opens).unwrap_or(size);
     let mut early = Vec::new();
     for unit in roster.units() {
-        let head = view.head(&unit.id)?;
-        let Some(head) = head.filter(|head| head.index.get() < first_timely.get()) else {
+        let report = view.head(&unit.id)?;
+        let Some(report) = report.filter(|report| report.index.get() < size_at_opening.get())
+        else {
             continue;
         };
         // After a recovery or a snapshot this node lacks the older checkpoints. Only the signer's time is left then.
-        let cosigned = checkpoints.time_of(head.index);
-        let times = [cosigned, claimed_time(view, head.index)?];
+        let cosign_time = checkpoints.time_of(report.index);
+        let times = [cosign_time, claimed_time(view, report.index)?];
         if let Some(time) = times.into_iter().flatten().find(|time| *time < opens)
-            && has_figures(view, &head)?
+            && has_figures(view, &report)?
         {
             early.push(EarlyReport {
                 unit: unit.id.to_string(),
@@ -50,7 +51,7 @@ pub(super) fn claimed_time<T: Tables>(
     Ok(change.and_then(|change| change.claimed))
 }
 
-fn has_figures<T: Tables>(view: &View<'_, T>, head: &Head) -> Result<bool, Fault> {
-    let sheet = view.figures_of(head)?;
+fn has_figures<T: Tables>(view: &View<'_, T>, report: &Head) -> Result<bool, Fault> {
+    let sheet = view.figures_of(report)?;
     Ok(sheet.is_some_and(|sheet| !sheet.is_zero()))
 }

@@ -34,8 +34,8 @@ const MAX_UNITS: usize = 20;
 pub(crate) struct EffectQuery {
     /// `None` asks for the state.
     pub(crate) leaf: Option<Leaf>,
-    with_named: bool,
-    is_new: bool,
+    with_exceptions: bool,
+    is_unsigned: bool,
 }
 
 impl EffectQuery {
@@ -45,8 +45,8 @@ impl EffectQuery {
         let leaf = leaf.transpose();
         Ok(Self {
             leaf: leaf.map_err(|error| format!("this is not the text of an act: {error}"))?,
-            with_named: request.with_named,
-            is_new: request.is_new,
+            with_exceptions: request.with_named,
+            is_unsigned: request.is_new,
         })
     }
 }
@@ -101,9 +101,9 @@ fn compute<T: Tables>(
         effect.totals_outdated = !view.are_current(&totals)?;
     }
     let (mut details, mut undone) = (PreviewDetails::default(), None);
-    if let Some(recorded) = view.leaf_by_text(&sha256(leaf.text().as_bytes()))? {
+    if let Some(recorded_leaf) = view.leaf_by_text(&sha256(leaf.text().as_bytes()))? {
         effect.recorded = true;
-        list_units(&mut effect, &leaf, Some(recorded.index), &view, &view)?;
+        list_units(&mut effect, &leaf, Some(recorded_leaf.index), &view, &view)?;
     } else {
         undone = undone_leaf(&view, &leaf, node.recorded_at)?;
         effect.undoes = undone.map_or(0, |(_, time)| time.get());
@@ -146,24 +146,24 @@ fn plan_acts<T: Tables>(
             let decided_by = view.gate(&exception.scope)?.by;
             let is_seen =
                 || decided_by.map_or(Ok(true), |decided_by| view.has_seen(&leaf, decided_by));
-            if query.with_named && (query.is_new || is_seen()?) {
+            if query.with_exceptions && (query.is_unsigned || is_seen()?) {
                 extra_scopes.push(exception.scope);
             }
         }
     }
     // Scopes sort from wide to narrow. An interrupted emergency stop has then withheld the most.
     extra_scopes.sort_unstable();
-    let named_leaf = view.leaf_to_name(&leaf, &extra_scopes)?.hash;
+    let last_seen_leaf = view.leaf_to_name(&leaf, &extra_scopes)?.hash;
     let own_scope = release_decision(&leaf).map(|(gate, _)| gate.scope.to_string());
     let scopes =
         once(own_scope.unwrap_or_default()).chain(extra_scopes.iter().map(Scope::to_string));
     let acts = scopes.map(|scope| ActToSign {
         scope,
-        leaf: named_leaf.to_hex(),
+        leaf: last_seen_leaf.to_hex(),
     });
     effect.acts = acts.collect();
-    if query.is_new {
-        leaf = leaf.naming(&named_leaf);
+    if query.is_unsigned {
+        leaf = leaf.naming(&last_seen_leaf);
     }
     Ok(Some((leaf, extra_scopes)))
 }
@@ -180,9 +180,9 @@ fn preview<T: Tables>(
         effect.other_keys = other_keys(&view, enrol)?;
     }
     match ledger::as_if_signed(tables, leaf)? {
-        Preview::Recorded(recorded) => {
+        Preview::Recorded(tables_after) => {
             let release = release_decision(leaf).map_or(Release::Withheld, |(_, release)| release);
-            let overlay = ledger::as_if_each_decided(&recorded, extra_scopes, release)?;
+            let overlay = ledger::as_if_each_decided(&tables_after, extra_scopes, release)?;
             let (after, index) = (View::new(&overlay), LeafIndex::new(effect.tree_size));
             effect.after = Some(night_state(&after)?);
             list_units(effect, leaf, Some(index), &view, &after)?;
@@ -288,9 +288,9 @@ fn undone_leaf<T: Tables>(
         return Ok(None);
     };
     let time = recorded_at(newest).or(early_reports::claimed_time(view, newest)?);
-    let named_leaf = view.named_by(leaf)?;
-    let is_later = |time: &UnixSeconds| match named_leaf {
-        Some(named_leaf) => newest > named_leaf,
+    let last_seen_leaf = view.named_by(leaf)?;
+    let is_later = |time: &UnixSeconds| match last_seen_leaf {
+        Some(last_seen_leaf) => newest > last_seen_leaf,
         // Within one second the order is unknown, and withholding is the safe side.
         None => *time > header.time || *time == header.time && matches!(leaf, Leaf::Publish(_)),
     };
@@ -312,9 +312,9 @@ fn settled_unit(leaf: &Leaf) -> Option<&UnitId> {
 fn newest_record<T: Tables>(view: &View<'_, T>, unit: &UnitId) -> Result<Option<LeafIndex>, Fault> {
     Ok(view.unit(unit)?.and_then(|unit| {
         let rivals = unit.rivals.iter().map(|rival| rival.leaf.index);
-        let attests = unit.attests.iter().map(|attest| attest.leaf);
+        let second_entries = unit.attests.iter().map(|attest| attest.leaf);
         let head = unit.head.map(|head| head.index);
-        rivals.chain(attests).chain(head).max()
+        rivals.chain(second_entries).chain(head).max()
     }))
 }
 

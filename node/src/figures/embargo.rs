@@ -11,13 +11,13 @@ pub(crate) fn status<T: Tables>(
     view: &View<'_, T>,
     now: UnixSeconds,
 ) -> Result<Option<Embargo>, Fault> {
-    let Some(expected) = view.embargo()? else {
+    let Some(planned_release) = view.embargo()? else {
         return Ok(None);
     };
     // A day that does not exist counts as past, so that the alert cannot stay silent.
-    let due = Moment::of_local(&expected).map_or(0, Moment::unix);
+    let due = Moment::of_local(&planned_release).map_or(0, Moment::unix);
     Ok(Some(Embargo {
-        expected: expected.to_string(),
+        expected: planned_release.to_string(),
         overdue_seconds: now.get().saturating_sub(due),
         readers: u64::try_from(view.keys_of(Role::Reader)?.len()).unwrap_or(u64::MAX),
     }))

@@ -256,15 +256,15 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
     let Some(generated) = Moment::from_unix(core.clock.seconds().get()) else {
         return Ok(None);
     };
-    let opens = || Moment::from_unix(active.manifest.opens.get()).map(Moment::day);
-    let day = core.publisher.day.map(|day| day.0).or_else(opens);
+    let opening_day = || Moment::from_unix(active.manifest.opens.get()).map(Moment::day);
+    let day = core.publisher.day.map(|day| day.0).or_else(opening_day);
     let Some(day) = day else { return Ok(None) };
     let publisher = &core.publisher;
-    let or_default =
+    let or_election_id =
         |text: &Option<String>| text.clone().unwrap_or_else(|| core.whoami.election.clone());
     let issuer = Issuer {
-        name: or_default(&publisher.name),
-        abbreviation: or_default(&publisher.abbreviation),
+        name: or_election_id(&publisher.name),
+        abbreviation: or_election_id(&publisher.abbreviation),
         state: match &publisher.state {
             Some(state) => state.clone(),
             None => view

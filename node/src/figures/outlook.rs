@@ -16,18 +16,18 @@ use super::{DECIMALS, summary};
 
 /// The open questions to list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum QuestionFilter {
+pub(crate) enum OpenUnitFilter {
     /// All.
     All,
     /// Only units under review, which a reviewer can settle.
-    Held,
+    UnderReview,
 }
 
 /// The outlook of the view's contest for every area, each with at most `limit` units.
 pub(crate) fn read<T: Tables>(
     view: &View<'_, T>,
     visibility: Shown,
-    filter: QuestionFilter,
+    filter: OpenUnitFilter,
     limit: usize,
 ) -> Result<v1::Outlook, Fault> {
     let ContestNames { current, others } = ContestNames::read(view)?;
@@ -43,12 +43,12 @@ pub(crate) fn read<T: Tables>(
     else {
         return Ok(answer);
     };
-    let mut recorded: Vec<UnitView> = Vec::with_capacity(roster.unit_count());
+    let mut unit_views: Vec<UnitView> = Vec::with_capacity(roster.unit_count());
     for unit in roster.precincts() {
-        recorded.extend(view.unit(&unit.id)?);
+        unit_views.extend(view.unit(&unit.id)?);
     }
     let open_units = OpenPrecincts::read(view, &summary)?;
-    let units = recorded.iter().map(|unit| UnitState {
+    let units = unit_views.iter().map(|unit| UnitState {
         unit: &unit.unit,
         worksheet: unit.worksheet.as_ref(),
         standing: unit.standing,
@@ -100,7 +100,7 @@ fn contrary_records<T: Tables>(
 
 /// Screens print these numbers beside the progress. So a precinct that is missing or under review counts even if it
 /// cannot help the nearest rival, although the outlook does not list it.
-fn count_questions(
+fn count_open_units(
     outlook: &Outlook,
     rules: &Rules,
     roster: &Roster,
@@ -119,13 +119,13 @@ fn count_questions(
     }));
     let mut counts = BTreeMap::new();
     for (unit, kind) in kinds {
-        let label = question_label(unit, kind, open_units);
+        let label = open_reason_label(unit, kind, open_units);
         *counts.entry(label.to_owned()).or_default() += 1;
     }
     counts
 }
 
-fn question_label(unit: &UnitId, kind: OpenKind, open_units: &OpenPrecincts) -> &'static str {
+fn open_reason_label(unit: &UnitId, kind: OpenKind, open_units: &OpenPrecincts) -> &'static str {
     match (open_units.reason(unit), kind) {
         (Some(OpenReason::Unpublished), _) => "unreleased",
         (Some(OpenReason::Contradicted), _) => "contradicted",
@@ -140,7 +140,7 @@ fn encode_area(
     outlook: &Outlook,
     summary: &Summary,
     roster: &Roster,
-    (filter, limit): (QuestionFilter, usize),
+    (filter, limit): (OpenUnitFilter, usize),
     open_units: &OpenPrecincts,
 ) -> v1::ContestOutlook {
     let rules = summary.rules();
@@ -157,7 +157,7 @@ fn encode_area(
     };
     // Votes are whole numbers.
     let decimals = rules.award().map_or(0, |_| DECIMALS);
-    let is_wanted = |kind| filter == QuestionFilter::All || kind == OpenKind::Held;
+    let is_wanted = |kind| filter == OpenUnitFilter::All || kind == OpenKind::Held;
     let units = outlook.questions.iter();
     let units = units.filter(|it| is_wanted(it.kind)).take(limit);
     let units = units.map(|question| {
@@ -166,7 +166,7 @@ fn encode_area(
         v1::OpenUnit {
             unit: id.to_string(),
             name: unit.map(|unit| unit.name.clone()).unwrap_or_default(),
-            question: question_label(id, question.kind, open_units).to_owned(),
+            question: open_reason_label(id, question.kind, open_units).to_owned(),
             effect: question.effect.decimal(decimals),
             pool: pool.map(ToString::to_string).unwrap_or_default(),
         }
@@ -176,7 +176,7 @@ fn encode_area(
     let leader = tied.is_empty().then(|| outlook.leader.to_string());
     v1::ContestOutlook {
         headline: ranking.map(|it| it.headline_text()).unwrap_or_default(),
-        questions: count_questions(outlook, rules, roster, open_units),
+        questions: count_open_units(outlook, rules, roster, open_units),
         outcome_decided: None,
         id,
         name,
@@ -224,7 +224,13 @@ mod tests {
         }
         let view = View::new(&state);
         let summary = Summary::read(&view, Shown::Everything).unwrap().unwrap();
-        let outlook = read(&view, Shown::Everything, QuestionFilter::Held, usize::MAX).unwrap();
+        let outlook = read(
+            &view,
+            Shown::Everything,
+            OpenUnitFilter::UnderReview,
+            usize::MAX,
+        )
+        .unwrap();
         let (whole, progress) = (&outlook.contests[0], summary.progress());
         assert_eq!(whole.questions["held"], progress.under_review);
         assert_eq!(whole.questions["silent"], progress.not_reported);

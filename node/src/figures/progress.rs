@@ -59,9 +59,9 @@ impl Progress {
         let (Some(active), None) = (active, view.closed()?) else {
             return Ok(0);
         };
-        let hours = (active.manifest.opens.get(), active.manifest.closes.get());
+        let opening_hours = (active.manifest.opens.get(), active.manifest.closes.get());
         let now = core.clock.seconds().get();
-        Ok(self.stalled(&mut core.observations().last_progress, hours, now))
+        Ok(self.stalled(&mut core.observations().last_progress, opening_hours, now))
     }
 
     fn stalled(self, last: &mut LastChange, (opens, closes): (u64, u64), now: u64) -> u64 {
@@ -105,8 +105,8 @@ mod tests {
                 reported,
                 ..Progress::default()
             };
-            let hours = (OPENS * 60, (OPENS + 360) * 60);
-            let stalled = progress.stalled(&mut last, hours, minute * 60);
+            let opening_hours = (OPENS * 60, (OPENS + 360) * 60);
+            let stalled = progress.stalled(&mut last, opening_hours, minute * 60);
             assert_eq!(stalled, expected * 60, "{case}");
         }
     }

@@ -50,7 +50,7 @@ fn encode_row(rules: &Rules, row: &ResultRow) -> GroupResult {
 pub(crate) fn encode_sheet(
     rules: &Rules,
     number: impl Fn(ColumnId, Option<&GroupId>) -> u64,
-    equivalents: &BTreeMap<GroupId, Sde>,
+    delegate_equivalents: &BTreeMap<GroupId, Sde>,
 ) -> Vec<GroupResult> {
     let form = rules.form();
     let row = |group: Option<&GroupId>, columns: &[Column]| ResultRow {
@@ -60,7 +60,7 @@ pub(crate) fn encode_sheet(
             .map(|column| number(column.id, group))
             .collect(),
         sde: group
-            .and_then(|group| equivalents.get(group))
+            .and_then(|group| delegate_equivalents.get(group))
             .cloned()
             .unwrap_or_default(),
     };
@@ -78,7 +78,7 @@ pub(crate) fn encode_sheet(
         rows.extend(contest_row.map(|contest| row(Some(&contest.id.row()), contest_columns)));
     }
     // A sheet of Iowa 2020 has a separate field for the number of people present.
-    let has_room_row = form.column(ColumnId::ATTENDEES).is_none() && !form.room().is_empty();
-    rows.extend(has_room_row.then(|| row(None, form.room())));
+    let has_precinct_row = form.column(ColumnId::ATTENDEES).is_none() && !form.room().is_empty();
+    rows.extend(has_precinct_row.then(|| row(None, form.room())));
     encode_area(rules, &rows)
 }

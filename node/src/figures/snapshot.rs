@@ -165,7 +165,7 @@ fn encode_area(
     ranking: Option<Ranking>,
     rows: impl Fn(&Results) -> Option<&Vec<ResultRow>>,
 ) -> AreaResult {
-    let rows_on = |basis| -> Vec<GroupResult> {
+    let rows_for_basis = |basis| -> Vec<GroupResult> {
         if basis == Basis::Recomputed && night.rules.award().is_none() {
             return Vec::new();
         }
@@ -173,7 +173,7 @@ fn encode_area(
         rows.map(|rows| rows::encode_area(&night.rules, rows))
             .unwrap_or_default()
     };
-    let groups = rows_on(Basis::Reported);
+    let groups = rows_for_basis(Basis::Reported);
     let ranking = ranking.filter(|_| !groups.is_empty());
     AreaResult {
         id: id.to_owned(),
@@ -184,8 +184,8 @@ fn encode_area(
         units_released: coverage.released,
         ranking: ranking.map(|it| summary::ranking(&night.rules, &it)),
         groups,
-        recomputed: rows_on(Basis::Recomputed),
-        verified: rows_on(Basis::Verified),
+        recomputed: rows_for_basis(Basis::Recomputed),
+        verified: rows_for_basis(Basis::Verified),
         ..AreaResult::default()
     }
 }
@@ -210,9 +210,9 @@ fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
         let area = encode_area(night, label, coverage, ranking, |results| {
             results.counties.get(&county.id)
         });
-        let withheld = night.withheld.get(&county.id);
+        let withhold_reason = night.withheld.get(&county.id);
         snapshot.counties.push(AreaResult {
-            withheld_because: withheld.map(ToString::to_string).unwrap_or_default(),
+            withheld_because: withhold_reason.map(ToString::to_string).unwrap_or_default(),
             test_line: night.roster.is_test_county(county),
             ..area
         });
@@ -257,7 +257,7 @@ fn encode_national(rules: &caucus::Rules, national: &NationalDelegates) -> Vec<N
 }
 
 /// A snapshot without the fields that differ between responses. They are sent in a header or in `alive` events instead.
-pub(crate) fn shared_json(snapshot: &ResultsSnapshot) -> serde_json::Value {
+pub(crate) fn cacheable_json(snapshot: &ResultsSnapshot) -> serde_json::Value {
     let mut value = serde_json::to_value(snapshot).unwrap_or_default();
     if let Some(fields) = value.as_object_mut() {
         fields.remove("confirmed_by_majority");

@@ -51,7 +51,7 @@ pub(super) fn outcome<T: Tables>(
 pub(super) fn ranking(rules: &Rules, ranking: &Ranking) -> v1::Ranking {
     let ids = |lines: &[Line]| lines.iter().map(|it| it.group.to_string()).collect();
     let (leaders, margin) = ranking.first();
-    let units = ranking.being_checked().iter();
+    let doubtful_units = ranking.being_checked().iter();
     let has_seats = !ranking.method().is_plain();
     let seats = ranking.lines().iter().filter(|_| has_seats);
     v1::Ranking {
@@ -60,6 +60,6 @@ pub(super) fn ranking(rules: &Rules, ranking: &Ranking) -> v1::Ranking {
         leaders: ids(leaders),
         margin: margin.decimal(rules.award().map_or(0, |_| DECIMALS)),
         headline: ranking.headline_text(),
-        being_checked: units.map(|it| it.id.to_string()).collect(),
+        being_checked: doubtful_units.map(|it| it.id.to_string()).collect(),
     }
 }

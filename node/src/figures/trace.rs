@@ -28,11 +28,13 @@ pub(crate) async fn read(
     core: &Arc<Core>,
     id: UnitId,
     contest: Option<ContestId>,
-    reach: Reach,
+    read_scope: Reach,
 ) -> Result<Option<v1::UnitTrace>, ReadError> {
     core.read_public(move |core, view| {
         let trace = build(core, &view.of_contest(contest), &id)?;
-        trace.map(|trace| restrict(trace, view, &reach)).transpose()
+        trace
+            .map(|trace| restrict(trace, view, &read_scope))
+            .transpose()
     })
     .await
 }
@@ -41,13 +43,13 @@ pub(crate) async fn read(
 fn restrict<T: Tables>(
     mut trace: v1::UnitTrace,
     view: &View<'_, T>,
-    reach: &Reach,
+    read_scope: &Reach,
 ) -> Result<v1::UnitTrace, Fault> {
-    if *reach == Reach::Everything {
+    if *read_scope == Reach::Everything {
         return Ok(trace);
     }
     for entry in std::mem::take(&mut trace.trail) {
-        if view.may_read(reach, LeafIndex::new(entry.leaf_index))? {
+        if view.may_read(read_scope, LeafIndex::new(entry.leaf_index))? {
             trace.trail.push(entry);
         }
     }
@@ -78,19 +80,19 @@ fn build<T: Tables>(
     view: &View<'_, T>,
     id: &UnitId,
 ) -> Result<Option<v1::UnitTrace>, Fault> {
-    let (Some(worth), Some(recorded)) = (Worth::read(view)?, view.unit(id)?) else {
+    let (Some(valuation), Some(unit_view)) = (Worth::read(view)?, view.unit(id)?) else {
         return Ok(None);
     };
-    let worth = &worth;
+    let valuation = &valuation;
     let size = view.tree_size()?;
     let active = core.manifests.at(view, size)?;
-    let unit = &recorded.unit;
+    let unit = &unit_view.unit;
     let area = unit.kind.area().to_owned();
     let (county, pool) = match unit.kind {
         Kind::Precinct { .. } => (area, String::new()),
         Kind::Satellite { .. } => (String::new(), area),
     };
-    let district = worth.roster.district_of(&worth.rules, unit);
+    let district = valuation.roster.district_of(&valuation.rules, unit);
     let mut trace = v1::UnitTrace {
         election: core.whoami.election.clone(),
         rehearsal: active.is_some_and(|active| active.is_rehearsal()),
@@ -100,18 +102,18 @@ fn build<T: Tables>(
         county,
         pool,
         district: district.map(ToString::to_string).unwrap_or_default(),
-        roster_line: recorded.unit.to_line(),
-        open: recorded.membership == Membership::InForce,
-        head: recorded.head.map(Into::into),
+        roster_line: unit_view.unit.to_line(),
+        open: unit_view.membership == Membership::InForce,
+        head: unit_view.head.map(Into::into),
         settled: view.is_settled(unit)?,
-        findings: findings(view, &recorded)?,
-        story: Some(encode_story(Story::read(view, &recorded)?)),
-        witnesses: recorded.witnesses.iter().map(|leaf| leaf.get()).collect(),
-        beside: other_reports(view, &recorded)?,
+        findings: findings(view, &unit_view)?,
+        story: Some(encode_story(Story::read(view, &unit_view)?)),
+        witnesses: unit_view.witnesses.iter().map(|leaf| leaf.get()).collect(),
+        beside: other_reports(view, &unit_view)?,
         paper: view.paper(unit)?.state.to_string(),
-        ..with_contests(view, unit)?
+        ..empty_trace(view, unit)?
     };
-    if let Some(source) = &recorded.source {
+    if let Some(source) = &unit_view.source {
         trace.origin.push_str(match source.origin {
             HeadOrigin::Submitted => "submitted",
             HeadOrigin::Taken => "taken",
@@ -119,15 +121,15 @@ fn build<T: Tables>(
         });
         trace.figures_leaf = source.figures.get();
     }
-    if let Some(sheet) = &recorded.worksheet {
-        trace.worked = caucus::worked(worth.rules.of_unit(unit), unit, sheet);
+    if let Some(sheet) = &unit_view.worksheet {
+        trace.worked = caucus::worked(valuation.rules.of_unit(unit), unit, sheet);
     }
-    for dispute in &recorded.disputes {
+    for dispute in &unit_view.disputes {
         trace.disputes.push(encode_dispute(view, dispute)?);
     }
-    let recounts = recorded.counts_again.iter();
+    let recounts = unit_view.counts_again.iter();
     trace.counted_again = recounts
-        .map(|count| encode_recount(count, &recorded, worth))
+        .map(|recount| encode_recount(recount, &unit_view, valuation))
         .collect();
     let trail = view.trail(id)?;
     let skip_count = trail.len().saturating_sub(MAX_TRAIL);
@@ -136,18 +138,18 @@ fn build<T: Tables>(
     }
     // The trace is for people who investigate one unit. It therefore shows all records, and whether the results pages
     // show the unit's figures.
-    let unit = recorded.unit.clone();
-    let night_unit = NightUnit::of(recorded, worth, Shown::Everything);
-    trace.result = Some(unit::encode_result(&unit, &night_unit, &worth.rules));
+    let unit = unit_view.unit.clone();
+    let night_unit = NightUnit::of(unit_view, valuation, Shown::Everything);
+    trace.result = Some(unit::encode_result(&unit, &night_unit, &valuation.rules));
     Ok(Some(trace))
 }
 
 /// An empty trace with the names of the unit's contests and of the one that `view` shows.
-fn with_contests<T: Tables>(view: &View<'_, T>, unit: &Unit) -> Result<v1::UnitTrace, Fault> {
+fn empty_trace<T: Tables>(view: &View<'_, T>, unit: &Unit) -> Result<v1::UnitTrace, Fault> {
     let current = contest::ContestNames::read(view)?.current;
     let all_rules = view.of_contest(None).shared_rules()?;
-    let parts = all_rules.iter().flat_map(|it| it.of_unit(unit).parts());
-    let contests = parts.filter_map(Rules::contest);
+    let contest_rules = all_rules.iter().flat_map(|it| it.of_unit(unit).parts());
+    let contests = contest_rules.filter_map(Rules::contest);
     Ok(v1::UnitTrace {
         contest: current.id,
         contest_name: current.name,
@@ -180,14 +182,17 @@ fn encode_story(story: Story) -> v1::Story {
     }
 }
 
-fn findings<T: Tables>(view: &View<'_, T>, recorded: &UnitView) -> Result<Vec<v1::Finding>, Fault> {
-    let compared = view.compared_findings(recorded)?;
+fn findings<T: Tables>(
+    view: &View<'_, T>,
+    unit_view: &UnitView,
+) -> Result<Vec<v1::Finding>, Fault> {
+    let compared = view.compared_findings(unit_view)?;
     let encode = |unit_finding: &UnitFinding| {
         let finding = &unit_finding.finding;
         let comparison = compared.iter().find(|it| it.finding == *finding);
         encode_unit_finding(unit_finding, comparison)
     };
-    Ok(recorded.findings.iter().map(encode).collect())
+    Ok(unit_view.findings.iter().map(encode).collect())
 }
 
 fn encode_unit_finding(
@@ -231,8 +236,8 @@ pub(super) fn encode_finding(finding: &caucus::Finding) -> v1::Finding {
 }
 
 /// The recorded reports that are not the current one.
-pub(crate) fn rivals(recorded: &UnitView) -> impl Iterator<Item = v1::Beside> {
-    recorded.rivals.iter().map(|rival| v1::Beside {
+pub(crate) fn rivals(unit_view: &UnitView) -> impl Iterator<Item = v1::Beside> {
+    unit_view.rivals.iter().map(|rival| v1::Beside {
         leaf_index: rival.leaf.index.get(),
         leaf_hash: rival.leaf.hash.as_bytes().to_vec().into(),
         standing: match rival.standing {
@@ -249,10 +254,10 @@ pub(crate) fn rivals(recorded: &UnitView) -> impl Iterator<Item = v1::Beside> {
 /// The reports and attestations other than the current report.
 fn other_reports<T: Tables>(
     view: &View<'_, T>,
-    recorded: &UnitView,
+    unit_view: &UnitView,
 ) -> Result<Vec<v1::Beside>, Fault> {
-    let mut reports: Vec<v1::Beside> = rivals(recorded).collect();
-    for attest in &recorded.attests {
+    let mut reports: Vec<v1::Beside> = rivals(unit_view).collect();
+    for attest in &unit_view.attests {
         let leaf = view.leaf(attest.leaf)?;
         let hash = leaf.map(|leaf| merkle::leaf_hash(&leaf).as_bytes().to_vec().into());
         reports.push(v1::Beside {
@@ -301,21 +306,25 @@ fn encode_dispute<T: Tables>(
     })
 }
 
-fn encode_recount(count: &CountAgainView, recorded: &UnitView, worth: &Worth) -> v1::CountedAgain {
-    let sheet = &count.worksheet;
+fn encode_recount(
+    recount: &CountAgainView,
+    unit_view: &UnitView,
+    valuation: &Worth,
+) -> v1::CountedAgain {
+    let sheet = &recount.worksheet;
     v1::CountedAgain {
-        kind: match count.kind {
+        kind: match recount.kind {
             CountKind::Recanvass => "recanvass",
             CountKind::Recount => "recount",
         }
         .to_owned(),
-        leaf_index: count.leaf.index.get(),
-        adopted: count.adopted == Answered::Yes,
-        attendees: worth.rules.attendees(sheet).get(),
+        leaf_index: recount.leaf.index.get(),
+        adopted: recount.adopted == Answered::Yes,
+        attendees: valuation.rules.attendees(sheet).get(),
         groups: rows::encode_sheet(
-            worth.rules.of_unit(&recorded.unit),
+            valuation.rules.of_unit(&unit_view.unit),
             |column, group| sheet.number(column, group),
-            &worth.of(&recorded.unit, sheet),
+            &valuation.of(&unit_view.unit, sheet),
         ),
     }
 }

@@ -73,7 +73,7 @@ impl Access {
         if let Some(Credential::Request(source, note)) = credential.as_deref()
             && let Some(line) = note.signatures().first()
         {
-            core.admission.allow_check(*source, line.id)?;
+            core.admission.limit_signature_checks(*source, line.id)?;
         }
         let phase =
             core.read_inline(|core, tables| read_phase(core, tables, credential.as_deref()));
@@ -91,19 +91,19 @@ impl Access {
 
     /// Whether the response depends on the caller, so that no cache may keep it.
     pub(super) fn is_private(&self) -> bool {
-        matches!(&self.phase, EmbargoPhase::Embargo(_, reach) if *reach != Reach::Nothing)
+        matches!(&self.phase, EmbargoPhase::Embargo(_, read_scope) if *read_scope != Reach::Nothing)
     }
 
-    pub(crate) const fn reach(&self) -> &Reach {
+    pub(crate) const fn read_scope(&self) -> &Reach {
         match &self.phase {
-            EmbargoPhase::Embargo(_, reach) => reach,
+            EmbargoPhase::Embargo(_, read_scope) => read_scope,
             EmbargoPhase::Unknown | EmbargoPhase::Open => &Reach::Everything,
         }
     }
 
     /// Refuses a caller who may not read all figures.
     pub(crate) fn check_all_figures(&self) -> Result<(), CallError> {
-        self.refuse_unless(*self.reach() == Reach::Everything, None)
+        self.refuse_unless(*self.read_scope() == Reach::Everything, None)
     }
 
     /// The reports that results include, if the caller may read them.
@@ -125,13 +125,13 @@ impl Access {
 
     /// Refuses a caller who may not read this unit's records.
     pub(crate) fn check_unit(&self, unit: &UnitId) -> Result<(), CallError> {
-        self.refuse_unless(self.reach().has_unit(unit), None)
+        self.refuse_unless(self.read_scope().has_unit(unit), None)
     }
 
     /// Refuses a caller who may not read this leaf, which must exist. The refusal tells a chair that it does.
     pub(crate) fn check_leaf(&self, core: &Core, index: LeafIndex) -> Result<(), CallError> {
         let is_readable =
-            core.read_inline(|_, tables| View::new(tables).may_read(self.reach(), index));
+            core.read_inline(|_, tables| View::new(tables).may_read(self.read_scope(), index));
         let is_readable = is_readable.map_err(|_fault| CallError::Unreadable)?;
         self.refuse_unless(is_readable, Some(index))
     }
@@ -168,8 +168,8 @@ fn read_phase<T: Tables>(
         time: core.clock.seconds(),
         leaf: None,
     };
-    let reach = credential.map_or(Ok(Reach::Nothing), |it| it.reach(core, tables))?;
-    Ok(EmbargoPhase::Embargo(Box::new(notice), reach))
+    let read_scope = credential.map_or(Ok(Reach::Nothing), |it| it.read_scope(core, tables))?;
+    Ok(EmbargoPhase::Embargo(Box::new(notice), read_scope))
 }
 
 impl Credential {
@@ -184,15 +184,15 @@ impl Credential {
         (!is_desk_key).then_some(Self::Request(source, note))
     }
 
-    fn reach<T: Tables>(&self, core: &Core, tables: &T) -> Result<Reach, Fault> {
+    fn read_scope<T: Tables>(&self, core: &Core, tables: &T) -> Result<Reach, Fault> {
         match self {
             Self::Session(session) => {
-                let work = Headquarters::new(tables, 0);
-                let Some((person, _)) = work.signed_in(session)? else {
+                let hq = Headquarters::new(tables, 0);
+                let Some((person, _)) = hq.signed_in(session)? else {
                     return Ok(Reach::Nothing);
                 };
                 // One supervisor can admit a person. Only two registrars can let her read.
-                let key = work.key_status(&core.whoami.election, person.number)?;
+                let key = hq.key_status(&core.whoami.election, person.number)?;
                 if key == KeyStatus::InForce && person.role != Role::Mailbox {
                     Ok(Reach::Everything)
                 } else {
@@ -200,12 +200,12 @@ impl Credential {
                 }
             }
             Self::Request(source, note) => {
-                let reach = View::new(tables).reach_of(note, core.clock.seconds())?;
-                if let (None, Some(line)) = (&reach, note.signatures().first()) {
+                let read_scope = View::new(tables).reach_of(note, core.clock.seconds())?;
+                if let (None, Some(line)) = (&read_scope, note.signatures().first()) {
                     let reputation = &core.admission.reputation;
                     reputation.record_failure(*source, line.id, Instant::now());
                 }
-                Ok(reach.unwrap_or(Reach::Nothing))
+                Ok(read_scope.unwrap_or(Reach::Nothing))
             }
         }
     }

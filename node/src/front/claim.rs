@@ -15,19 +15,19 @@ use super::Claim;
 use super::problem::Problem;
 
 /// The claim of a call, if the state contains the session, card or key.
-pub(crate) fn claim<T: Tables>(
+pub(crate) fn desk_claim<T: Tables>(
     tables: &T,
     headers: &HeaderMap,
     body: &[u8],
 ) -> Result<Claim, Fault> {
-    let work = Headquarters::new(tables, 0);
+    let hq = Headquarters::new(tables, 0);
     if let Some(session) = session(headers)
-        && work.signed_in(&session)?.is_some()
+        && hq.signed_in(&session)?.is_some()
     {
         return Ok(Claim::Secret);
     }
     if let Some(signed_request) = signed_request(headers) {
-        return signer(tables, signed_request.as_bytes());
+        return signer_claim(tables, signed_request.as_bytes());
     }
     let Ok(request) = serde_json::from_slice::<DeskRequest>(body) else {
         return Ok(Claim::Nothing);
@@ -37,18 +37,18 @@ pub(crate) fn claim<T: Tables>(
             let card = VoucherCode::parse(&card).ok();
             let card = card.map(|card| SecretHash::of_card(&card.to_string()));
             match card {
-                Some(card) if work.knows_card(&card)? => Ok(Claim::Secret),
+                Some(card) if hq.knows_card(&card)? => Ok(Claim::Secret),
                 Some(_) | None => Ok(Claim::Nothing),
             }
         }
-        DeskRequest::ProvenSignIn { card, .. } if work.knows_card(&card)? => Ok(Claim::Secret),
-        DeskRequest::ProvenSignIn { note, .. } => card_claim(&work, &note),
+        DeskRequest::ProvenSignIn { card, .. } if hq.knows_card(&card)? => Ok(Claim::Secret),
+        DeskRequest::ProvenSignIn { note, .. } => card_claim(&hq, &note),
         DeskRequest::Staff { note }
         | DeskRequest::Forget { note }
         | DeskRequest::Scan { note }
         | DeskRequest::Chairs { note }
-        | DeskRequest::Chair { note } => signer(tables, note.as_bytes()),
-        DeskRequest::Card { key, card } if work.holder_of(Some(&key), &card)?.is_some() => {
+        | DeskRequest::Chair { note } => signer_claim(tables, note.as_bytes()),
+        DeskRequest::Card { key, card } if hq.holder_of(Some(&key), &card)?.is_some() => {
             Ok(Claim::Secret)
         }
         DeskRequest::Knock { .. }
@@ -64,13 +64,13 @@ pub(crate) fn claim<T: Tables>(
 }
 
 /// The key of a card that a person signs in with, if a registrar has listed it.
-fn card_claim<T: Tables>(work: &Headquarters<'_, T>, note: &str) -> Result<Claim, Fault> {
+fn card_claim<T: Tables>(hq: &Headquarters<'_, T>, note: &str) -> Result<Claim, Fault> {
     let Ok(note) = SignedNote::parse(note.as_bytes()) else {
         return Ok(Claim::Nothing);
     };
     let method = parse_signed_text::<NewSession>(note.text()).map(|new| new.with);
     match (method, note.signatures().first()) {
-        (Some(SignInWith::Card { key, .. }), Some(line)) if work.knows_card_key(&key)? => {
+        (Some(SignInWith::Card { key, .. }), Some(line)) if hq.knows_card_key(&key)? => {
             Ok(Claim::Key(line.id))
         }
         _ => Ok(Claim::Nothing),
@@ -78,7 +78,7 @@ fn card_claim<T: Tables>(work: &Headquarters<'_, T>, note: &str) -> Result<Claim
 }
 
 /// The key that a note names first, if that key is active.
-pub(crate) fn signer<T: Tables>(tables: &T, note: &[u8]) -> Result<Claim, Fault> {
+pub(crate) fn signer_claim<T: Tables>(tables: &T, note: &[u8]) -> Result<Claim, Fault> {
     match SignatureLine::first_of(note) {
         Some(line) if View::new(tables).is_key_in_force(&line)? => Ok(Claim::Key(line.id)),
         Some(_) | None => Ok(Claim::Nothing),

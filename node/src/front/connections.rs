@@ -188,7 +188,7 @@ impl ConnectionTable {
 
 impl Connection {
     /// Starts a call. The client must have taken its response by `deadline`.
-    pub(crate) fn call(self: &Arc<Self>, deadline: Option<Instant>) -> CallGuard {
+    pub(crate) fn start_call(self: &Arc<Self>, deadline: Option<Instant>) -> CallGuard {
         let mut activity = lock(&self.activity);
         let id = activity.next_id;
         activity.next_id = activity.next_id.wrapping_add(1);
@@ -310,7 +310,7 @@ mod tests {
             .collect();
         let mut calls: Vec<CallGuard> = entries
             .iter()
-            .map(|entry| entry.connection().call(None))
+            .map(|entry| entry.connection().start_call(None))
             .collect();
         assert_eq!(connections.admit(from(9), now).unwrap_err(), AllBusy);
         drop(calls.remove(1));
@@ -337,10 +337,10 @@ mod tests {
         let at = |seconds| now + Duration::from_secs(seconds);
         let silent = connections.admit(from(1), now).unwrap();
         let rested = connections.admit(from(2), now).unwrap();
-        drop(rested.connection().call(None));
+        drop(rested.connection().start_call(None));
         let stalled = connections.admit(from(3), now).unwrap();
-        let _call = stalled.connection().call(Some(at(50)));
-        let _stream = stalled.connection().call(None);
+        let _call = stalled.connection().start_call(Some(at(50)));
+        let _stream = stalled.connection().start_call(None);
         let all = [&silent, &rested, &stalled];
         for (seconds, expected) in [
             (9, [false, false, false]),

@@ -49,7 +49,7 @@ impl GuardedStream {
 
     /// From now on, the connection counts as busy until it ends.
     pub(crate) fn mark_busy(&mut self) {
-        self.endless_call = Some(self.connection().call(None));
+        self.endless_call = Some(self.connection().start_call(None));
     }
 
     fn check_open(&self) -> io::Result<()> {

@@ -73,8 +73,8 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     let source = source.map_or(Source::UNKNOWN, |connection| connection.source);
     let deadline = policy.total_timeout;
     let deadline = deadline.and_then(|limit| Instant::now().checked_add(limit));
-    let call = connection.map(|connection| connection.call(deadline));
-    let admitted = if origin.is_some() || port.is_open_to_page(&policy, &request) {
+    let call = connection.map(|connection| connection.start_call(deadline));
+    let admitted = if origin.is_some() || port.allows_calling_page(&policy, &request) {
         port.core().admit(&policy, source, request).await
     } else {
         Err(CallError::ForeignPage)
@@ -174,7 +174,7 @@ impl PortKind {
 
     /// Whether the web page that sent this call may do so. Pages of other web sites may read public data and submit
     /// notes, because notes are signed.
-    fn is_open_to_page(&self, policy: &Policy, request: &Request) -> bool {
+    fn allows_calling_page(&self, policy: &Policy, request: &Request) -> bool {
         let is_open_to_all = !policy.writes || policy.any_origin;
         is_open_to_all || is_own_page(request.headers(), request.uri(), || self.addresses())
     }
@@ -213,7 +213,7 @@ impl Core {
         let mut policy = *policy;
         if policy.class == Class::Read && claim == Claim::Secret {
             // Results that a desk reads use a permit for desks.
-            policy.class = Class::Work;
+            policy.class = Class::Desk;
         }
         let caller = self.admission.caller(policy.class, source, claim);
         let permit = self.admission.admit(&policy, caller).inspect_err(|_| {
@@ -242,23 +242,23 @@ impl Core {
     fn claim(&self, class: Class, headers: &HeaderMap, body: &Bytes) -> Claim {
         let state = self.replica.state();
         let claim = match class {
-            Class::Submission(carrier) => {
-                let note = match carrier {
+            Class::Submission(transport) => {
+                let note = match transport {
                     NoteTransport::Grpc => proto::convert::submitted_note(body),
                     NoteTransport::Http => claim::submitted_note(headers, body.clone()).ok(),
                 };
                 let Some(note) = note else {
                     return Claim::Nothing;
                 };
-                state.read_snapshot(|tables| claim::signer(tables, &note))
+                state.read_snapshot(|tables| claim::signer_claim(tables, &note))
             }
-            Class::Work => state.read_snapshot(|tables| claim::claim(tables, headers, body)),
+            Class::Desk => state.read_snapshot(|tables| claim::desk_claim(tables, headers, body)),
             Class::Read if headers.contains_key(header::AUTHORIZATION) => {
-                state.read_snapshot(|tables| claim::claim(tables, headers, &[]))
+                state.read_snapshot(|tables| claim::desk_claim(tables, headers, &[]))
             }
             Class::Read
             | Class::Page
-            | Class::Report
+            | Class::ChairRead
             | Class::Watch
             | Class::Photograph
             | Class::Manifest

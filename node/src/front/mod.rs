@@ -64,7 +64,7 @@ const UNPROVEN_PERMITS: usize = 16;
 
 /// Concurrent calls to headquarters by callers without a known session, card or key. This allows a second site to open
 /// its desks.
-const VISITOR_PERMITS: usize = 128;
+const ANONYMOUS_DESK_PERMITS: usize = 128;
 
 /// When a rejected caller may retry. This is long enough for calls to finish, and so short that a chair does not notice
 /// it.
@@ -148,12 +148,12 @@ pub(crate) struct Admission {
     stranger_rate: RateLimit,
     stranger_checks: Arc<Semaphore>,
     pages: Arc<Permits>,
-    reports: Arc<Permits>,
+    chair_reads: Arc<Permits>,
     reads: Arc<Permits>,
     watchers: Arc<Permits>,
-    work: Arc<Permits>,
-    visitors: Arc<Permits>,
-    visitor_rate: RateLimit,
+    desks: Arc<Permits>,
+    anonymous_desks: Arc<Permits>,
+    anonymous_desk_rate: RateLimit,
     photographs: Arc<Permits>,
     manifests: Arc<Permits>,
     orders: Arc<Permits>,
@@ -183,15 +183,15 @@ impl Admission {
             stranger_rate: RateLimit::new(quota(20, 40), quota(200, 200)),
             stranger_checks: Arc::new(Semaphore::new(MAX_STRANGER_CHECKS)),
             pages: Permits::half_per_source(512),
-            reports: Permits::half_per_source(512),
+            chair_reads: Permits::half_per_source(512),
             reads: Permits::half_per_source(limits.reads_in_flight),
             watchers: Permits::half_per_source(limits.watchers),
             // Ninety desks behind one address, each with a call and a picture in progress.
-            work: Permits::half_per_source(512),
-            visitors: Permits::half_per_source(VISITOR_PERMITS),
+            desks: Permits::half_per_source(512),
+            anonymous_desks: Permits::half_per_source(ANONYMOUS_DESK_PERMITS),
             // Each of these calls may add an entry to the log. Ninety desks behind one address may request access at
             // the same time.
-            visitor_rate: RateLimit::new(quota(2, 100), quota(20, 200)),
+            anonymous_desk_rate: RateLimit::new(quota(2, 100), quota(20, 200)),
             photographs: Permits::half_per_source(128),
             manifests: Permits::half_per_source(16),
             orders: Permits::half_per_source(64),
@@ -233,10 +233,10 @@ impl Admission {
         };
         let lane = match class {
             Class::Submission(_) if is_known => Lane::Submit,
-            Class::Work if is_known => Lane::Desk,
-            Class::Submission(_) | Class::Work => Lane::Stranger,
+            Class::Desk if is_known => Lane::Desk,
+            Class::Submission(_) | Class::Desk => Lane::Stranger,
             Class::Page
-            | Class::Report
+            | Class::ChairRead
             | Class::Read
             | Class::Watch
             | Class::Photograph
@@ -276,15 +276,15 @@ impl Admission {
                 }
                 self.strangers.take(source)
             }
-            Class::Work if caller.lane == Lane::Desk => self.take_known(&self.work, caller),
-            Class::Work => {
-                if policy.writes && !self.visitor_rate.allows(source) {
+            Class::Desk if caller.lane == Lane::Desk => self.take_known(&self.desks, caller),
+            Class::Desk => {
+                if policy.writes && !self.anonymous_desk_rate.allows(source) {
                     return Err(RejectReason::Rate);
                 }
-                self.visitors.take(source)
+                self.anonymous_desks.take(source)
             }
             Class::Page => self.pages.take(source),
-            Class::Report => self.reports.take(source),
+            Class::ChairRead => self.chair_reads.take(source),
             Class::Read => self.reads.take(source),
             Class::Watch => self.watchers.take(source),
             Class::Photograph => self.photographs.take(source),
@@ -341,7 +341,7 @@ impl Admission {
     }
 
     /// Limits the signature checks for requests to read, if this source has sent invalid ones in the key's name.
-    fn allow_check(&self, source: Source, key: KeyId) -> Result<(), RejectReason> {
+    fn limit_signature_checks(&self, source: Source, key: KeyId) -> Result<(), RejectReason> {
         let is_suspect = self.reputation.is_suspect(source, key, Instant::now());
         if is_suspect && !self.stranger_rate.allows(source) {
             return Err(RejectReason::Rate);

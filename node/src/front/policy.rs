@@ -49,13 +49,13 @@ pub(crate) enum Class {
     /// A page or a part of one that is embedded in this program.
     Page,
     /// Requests of a chair's page before and after a report, and data for checking a receipt.
-    Report,
+    ChairRead,
     /// Public data: results, entries, proofs.
     Read,
     /// A stream of results.
     Watch,
     /// Requests of people at headquarters, and chairs' requests to them.
-    Work,
+    Desk,
     /// A part of a photograph that has been announced.
     Photograph,
     /// Sends manifests, which are large and need a check for every key.
@@ -126,8 +126,8 @@ const RESULTS: Policy = Policy {
 };
 
 /// Requests that chairs need while many people read results.
-pub(crate) const REPORT: Policy = Policy {
-    class: Class::Report,
+pub(crate) const CHAIR_READ: Policy = Policy {
+    class: Class::ChairRead,
     any_origin: true,
     ..READ
 };
@@ -140,11 +140,11 @@ const WATCH: Policy = Policy {
 
 /// Data that people at headquarters read.
 pub(crate) const DESK: Policy = Policy {
-    class: Class::Work,
+    class: Class::Desk,
     ..RESULTS
 };
 
-pub(crate) const WORK: Policy = Policy {
+pub(crate) const DESK_WRITE: Policy = Policy {
     writes: true,
     ..DESK
 };
@@ -208,14 +208,14 @@ pub(crate) const EVENTS: Policy = Policy {
 /// Data that a chair's page needs to fill in a sheet.
 pub(crate) const SHEET: Policy = Policy {
     needs_election: true,
-    ..REPORT
+    ..CHAIR_READ
 };
 
 /// A part of a photograph.
 pub(crate) const PHOTOGRAPH: Policy = Policy {
     class: Class::Photograph,
     request: RequestBody::Whole(IMAGE_PART),
-    ..WORK
+    ..DESK_WRITE
 };
 
 /// A note over HTTP. If the node that served a page is unreachable, the page sends its note to another node.
@@ -237,7 +237,7 @@ pub(super) const UNKNOWN: Policy = PROBE.no_figures();
 /// The methods of gRPC.
 pub(crate) const METHODS: [(&str, Policy); 27] = [
     ("/tally.v1.Submissions/Submit", NOTE.no_figures()),
-    ("/tally.v1.Receipts/GetReceipt", REPORT.one_unit()),
+    ("/tally.v1.Receipts/GetReceipt", CHAIR_READ.one_unit()),
     ("/tally.v1.Results/GetResults", RESULTS.published_only()),
     ("/tally.v1.Results/WatchResults", WATCH.published_only()),
     ("/tally.v1.Results/GetOutlook", RESULTS),
@@ -256,9 +256,9 @@ pub(crate) const METHODS: [(&str, Policy); 27] = [
         "/tally.v1.Transparency/GetConsistencyProof",
         READ.no_figures(),
     ),
-    ("/tally.v1.Status/GetStatus", REPORT.no_figures()),
-    ("/tally.v1.Activity/GetActivity", REPORT.no_figures()),
-    ("/tally.v1.Election/GetBundle", REPORT.no_figures()),
+    ("/tally.v1.Status/GetStatus", CHAIR_READ.no_figures()),
+    ("/tally.v1.Activity/GetActivity", CHAIR_READ.no_figures()),
+    ("/tally.v1.Election/GetBundle", CHAIR_READ.no_figures()),
     ("/tally.v1.Election/Admit", MANIFESTS.no_figures()),
     ("/tally.v1.Election/Init", START.no_figures()),
     (

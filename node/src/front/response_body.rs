@@ -156,7 +156,7 @@ mod tests {
         let (connections, now) = (Connections::new(limits), Instant::now());
         let from = SocketAddr::from(([192, 0, 2, 1], 1));
         let open = connections.admit(from, now).unwrap();
-        let call = open.connection().call(None);
+        let call = open.connection().start_call(None);
         let permit = Permits::new(1, 1).take(source(1)).unwrap();
         let mut held = ResponseBody::new(body, Some(call), permit);
         for _ in 0..times {

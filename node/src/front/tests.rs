@@ -80,9 +80,9 @@ fn no_class_takes_the_places_of_another() {
     let _chair = chair(&admission).unwrap();
     for class in [
         Class::Page,
-        Class::Report,
+        Class::ChairRead,
         Class::Watch,
-        Class::Work,
+        Class::Desk,
         Class::Photograph,
         Class::Manifest,
         Class::Order,
@@ -153,7 +153,7 @@ fn one_source_does_not_take_all_reads() {
 fn strangers_at_headquarters_take_no_place_of_people_with_cards() {
     let admission = admission_with(Limits::default());
     let act = Policy {
-        class: Class::Work,
+        class: Class::Desk,
         ..NOTE
     };
     let look = Policy {
@@ -173,7 +173,7 @@ fn strangers_at_headquarters_take_no_place_of_people_with_cards() {
     while let Ok(permit) = call(&admission, &look, 1, Claim::Nothing) {
         held.push(permit);
     }
-    assert_eq!(held.len(), VISITOR_PERMITS / 2);
+    assert_eq!(held.len(), ANONYMOUS_DESK_PERMITS / 2);
     for claim in [Claim::Secret, Claim::Key(CHAIR)] {
         call(&admission, &act, 1, claim).unwrap();
     }

@@ -140,12 +140,12 @@ async fn manifest_members(core: &Arc<Core>) -> Result<ManifestMembers, Status> {
     members.ok_or_else(status::not_initialized)
 }
 
-async fn transfer(core: &Arc<Core>, ordinal: u64, expected: u64) -> Result<(), OrderRefusal> {
+async fn transfer(core: &Arc<Core>, ordinal: u64, expected_term: u64) -> Result<(), OrderRefusal> {
     let status = core.replica.status();
-    if status.term != expected {
+    if status.term != expected_term {
         return Err(OrderRefusal::new(
             "overtaken",
-            format!("the term is {} by now, not {expected}", status.term),
+            format!("the term is {} by now, not {expected_term}", status.term),
             "check the cluster's status: another node may already lead",
         ));
     }
@@ -165,14 +165,14 @@ async fn transfer(core: &Arc<Core>, ordinal: u64, expected: u64) -> Result<(), O
 }
 
 /// Checks that an order is for this node and for this run of its process.
-fn check_target(core: &Core, ordinal: u64, expected: u64) -> Result<(), OrderRefusal> {
+fn check_target(core: &Core, ordinal: u64, expected_run_id: u64) -> Result<(), OrderRefusal> {
     let own_id = core.whoami.ordinal;
     if ordinal != own_id {
         let message = format!("this is node {own_id}, the order is for {ordinal}");
         let advice = "send it to the node that it names";
         return Err(OrderRefusal::new("other_node", message, advice));
     }
-    if expected != core.run_id {
+    if expected_run_id != core.run_id {
         let message = "this process started after the order was given";
         let advice = "check the node's status and give the order again";
         return Err(OrderRefusal::new("overtaken", message, advice));
@@ -184,10 +184,10 @@ fn check_target(core: &Core, ordinal: u64, expected: u64) -> Result<(), OrderRef
 async fn set_drained(
     core: &Arc<Core>,
     ordinal: u64,
-    expected: u64,
+    expected_run_id: u64,
     is_drain: bool,
 ) -> Result<(), OrderRefusal> {
-    check_target(core, ordinal, expected)?;
+    check_target(core, ordinal, expected_run_id)?;
     if !is_drain {
         core.replica.set_electable(true);
         core.admission.resume();

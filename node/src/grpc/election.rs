@@ -49,15 +49,15 @@ impl Service {
         let (bundle, members, order) = split_request(start)?;
         let order_copy = order.clone();
         let checked = bundles::run_throttled(&self.core, move |core| {
-            let succession = recovery::check(core, bundle, members)?;
-            let members_hash = succession.members.hash();
-            verify_founding(core, &order, &succession.manifest, members_hash)?;
-            Ok::<_, OrderError>(succession)
+            let plan = recovery::check(core, bundle, members)?;
+            let members_hash = plan.members.hash();
+            verify_founding(core, &order, &plan.manifest, members_hash)?;
+            Ok::<_, OrderError>(plan)
         });
-        let succession = checked.await?;
+        let plan = checked.await?;
         let _guard = self.lock_start()?;
-        succession.members.admit(&self.core)?;
-        let support = succession.members.found_cluster(&self.core).await?;
+        plan.members.admit(&self.core)?;
+        let features = plan.members.create_cluster(&self.core).await?;
         let mut index = 0_u64;
         while let Some(part) = stream.message().await? {
             let Some(recover_request::Part::Leaves(leaves)) = part.part else {
@@ -66,13 +66,13 @@ impl Service {
             };
             for entry in leaves.entries {
                 let leaf = LeafIndex::new(index);
-                let importing = succession.import_leaf(&self.core, leaf, entry.into());
+                let importing = plan.import_leaf(&self.core, leaf, entry.into());
                 importing.await?;
                 index = index.saturating_add(1);
             }
         }
-        verify_recovery(&self.core, &order_copy, &succession.manifest).await?;
-        let outcome = succession.finish(&self.core, support).await?;
+        verify_recovery(&self.core, &order_copy, &plan.manifest).await?;
+        let outcome = plan.finish(&self.core, features).await?;
         Ok(encode_outcome(&self.core, &outcome))
     }
 }
@@ -104,11 +104,11 @@ impl Election for Service {
             let (bundle, members, order) = split_request(request)?;
             let checked = bundles::run_throttled(&self.core, move |core| {
                 let (manifest, members) = if is_successor_log(core, &bundle)? {
-                    let succession = recovery::check(core, bundle, members)?;
-                    (succession.manifest, succession.members)
+                    let plan = recovery::check(core, bundle, members)?;
+                    (plan.manifest, plan.members)
                 } else {
-                    let start = check_founding(core, bundle, members)?;
-                    (start.manifest, start.members)
+                    let founding_request = check_founding(core, bundle, members)?;
+                    (founding_request.manifest, founding_request.members)
                 };
                 verify_founding(core, &order, &manifest, members.hash())?;
                 Ok::<_, OrderError>(members)
@@ -117,7 +117,9 @@ impl Election for Service {
             if let Some(refill) = refill {
                 let leaves = refill.leaf_hashes.iter().map(|it| status::parse_hash(it));
                 let leaves = leaves.collect::<Result<_, _>>()?;
-                self.core.recovery_gate.set(leaves, self.core.has_begun()?);
+                self.core
+                    .recovery_gate
+                    .set(leaves, self.core.has_log_begun()?);
             }
             Ok(initialized_response(&self.core))
         };
@@ -139,7 +141,7 @@ impl Election for Service {
                 return Err(Status::already_exists(message).into());
             }
             start.members.admit(&self.core)?;
-            let level = start.members.found_cluster(&self.core).await?.level;
+            let level = start.members.create_cluster(&self.core).await?.level;
             submission::check_accepting(&self.core)?;
             let command = Command::manifest(self.core.command_time(), start.note, start.files);
             let outcome = submission::record_at_founding(&self.core, command, level).await?;
@@ -241,7 +243,7 @@ fn check_founding(
     members: Vec<Member>,
 ) -> Result<FoundingRequest, Status> {
     let (note, manifest) = pinned_manifest(core, &bundle)?;
-    whoami::check_node_line(&core.whoami, &core.disk.public_keys, &manifest)
+    whoami::check_manifest_entry(&core.whoami, &core.disk.public_keys, &manifest)
         .map_err(|error| Status::failed_precondition(error.to_string()))?;
     let files = bundle.files.into_iter();
     let files = files.filter(|file| manifest.named_files().contains(&sha256(file)));

@@ -29,11 +29,11 @@ impl StatusService for Service {
         request: Request<GetStatusRequest>,
     ) -> Result<Response<NodeStatus>, Status> {
         let core = &self.core;
-        let age = request.metadata().get(TEST_AGE_HEADER);
-        let age = age.and_then(|seconds| seconds.to_str().ok()?.parse().ok());
-        let testing =
-            age.map(|seconds| self_test::recent_result(core, Duration::from_secs(seconds)));
-        let test = OptionFuture::from(testing).await.flatten();
+        let max_test_age = request.metadata().get(TEST_AGE_HEADER);
+        let max_test_age = max_test_age.and_then(|seconds| seconds.to_str().ok()?.parse().ok());
+        let self_testing = max_test_age
+            .map(|seconds| self_test::recent_result(core, Duration::from_secs(seconds)));
+        let test_result = OptionFuture::from(self_testing).await.flatten();
         let tree = core.read_tables(ReadFor::Chair, |core, tables| {
             let view = &View::new(tables);
             let size = view.tree_size()?;
@@ -53,20 +53,20 @@ impl StatusService for Service {
         let tree = tree.await?;
         let checks = readiness::current(core).await;
         let mut status = encode_status(core, tree, &checks);
-        if let Some(test) = test {
-            add_test(&mut status, test);
+        if let Some(test_result) = test_result {
+            add_self_test(&mut status, test_result);
         }
         Ok(Response::new(status))
     }
 }
 
-fn add_test(status: &mut NodeStatus, mut test: SelfTestResult) {
-    status.path_works = Some(test.fault.is_none() && status.cosigning_stopped.is_empty());
+fn add_self_test(status: &mut NodeStatus, mut test_result: SelfTestResult) {
+    status.path_works = Some(test_result.fault.is_none() && status.cosigning_stopped.is_empty());
     for member in &mut status.members {
-        let error = test.connection_errors.remove(&member.ordinal);
+        let error = test_result.connection_errors.remove(&member.ordinal);
         member.connection_error = error.unwrap_or_default();
     }
-    if let Some((cause, why)) = test.fault {
+    if let Some((cause, why)) = test_result.fault {
         let check = encode_check("path", cause, Severity::Warning, why, &status.node);
         status.warnings.push(check.sentence.clone());
         status.checks.push(check);
@@ -127,7 +127,7 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
         cosigning_stop_kind: stop.map_or("", |stop| stop.kind.as_str()).to_owned(),
         cosigning_advice: stop.map_or("", |stop| stop.kind.advice()).to_owned(),
         cosigning_stopped: stop.map_or_else(String::new, |stop| stop.reason.clone()),
-        version: crate::build().to_owned(),
+        version: crate::build_name().to_owned(),
         incarnation: core.disk.incarnation.to_string(),
         run: core.run_id,
         ready: readiness::all_passed(checks),
@@ -158,5 +158,5 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
 /// The build that is installed on this machine, if it differs from the running one.
 fn installed_build() -> Option<String> {
     let installed = SavedBuilds::for_this_program()?.installed();
-    installed.filter(|build| build != crate::build())
+    installed.filter(|build| build != crate::build_name())
 }

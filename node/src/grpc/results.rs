@@ -27,7 +27,7 @@ use tonic_prost::ProstCodec;
 use tower::service_fn;
 
 use super::shared_answer::{SharedAnswer, SharedCodec};
-use crate::figures::outlook::{self, QuestionFilter};
+use crate::figures::outlook::{self, OpenUnitFilter};
 use crate::figures::response_cache::{MIN_GAP, ResponseCache};
 use crate::figures::{CACHED_SNAPSHOTS, Detail, contest, snapshot};
 use crate::front::access::Access;
@@ -173,7 +173,7 @@ impl ResultsService {
         };
         let reading = self.core.read_public(move |_, view| {
             let (contest_view, visibility) = (view.of_contest(contest), Shown::Everything);
-            let mut outlook = outlook::read(&contest_view, visibility, QuestionFilter::All, limit)?;
+            let mut outlook = outlook::read(&contest_view, visibility, OpenUnitFilter::All, limit)?;
             if wants_all && contest.is_some() {
                 outlook.outcomes = outlook::outcomes(&view.of_contest(None), visibility)?;
             }

@@ -24,7 +24,7 @@ impl Trace for Service {
         access.check_unit(&id)?;
         confirm_state(&self.core, request.local).await?;
         let contest = contest::choose_if_named(&self.core, &request.contest)?;
-        let mut trace = trace::read(&self.core, id, contest, access.reach().clone())
+        let mut trace = trace::read(&self.core, id, contest, access.read_scope().clone())
             .await?
             .ok_or_else(|| match contest {
                 None => Status::not_found(proto::NO_SUCH_UNIT),

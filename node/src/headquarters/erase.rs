@@ -68,14 +68,14 @@ pub(crate) async fn run(core: Arc<Core>) {
 }
 
 async fn erase_if_ordered(core: &Arc<Core>) -> RemainingWork {
-    let Ok(Some(forgotten)) = read(core, |work| work.deletions()).await else {
+    let Ok(Some(erasure)) = read(core, |hq| hq.deletions()).await else {
         return RemainingWork::Done;
     };
     let state = core.replica.state().database();
-    if is_erased(&state, forgotten.times) {
+    if is_erased(&state, erasure.times) {
         return RemainingWork::Done;
     }
-    match erase(core, &state, forgotten.times).await {
+    match erase(core, &state, erasure.times).await {
         Ok(()) => {
             tracing::info!("erased data of headquarters has been removed from this disk");
             RemainingWork::Done
@@ -90,31 +90,35 @@ async fn erase_if_ordered(core: &Arc<Core>) -> RemainingWork {
 /// The last erasure, and whether this node's files still contain its data.
 pub(crate) fn last_erasure<T: Tables>(
     core: &Core,
-    work: &Headquarters<'_, T>,
+    hq: &Headquarters<'_, T>,
 ) -> Result<Option<ForgottenHere>, Fault> {
-    let forgotten = work.deletions()?;
-    Ok(forgotten.map(|forgotten| ForgottenHere {
+    let erasure = hq.deletions()?;
+    Ok(erasure.map(|erasure| ForgottenHere {
         node: core.whoami.id.clone(),
-        times: forgotten.times,
-        at: forgotten.at,
-        is_off_disk: is_erased(&core.replica.state().database(), forgotten.times),
+        times: erasure.times,
+        at: erasure.at,
+        is_off_disk: is_erased(&core.replica.state().database(), erasure.times),
     }))
 }
 
-fn is_erased(state: &StateDb, count: u64) -> bool {
+fn is_erased(state: &StateDb, erasure_count: u64) -> bool {
     let mark = state.erasure_mark();
-    mark.is_ok_and(|mark| mark.is_some_and(|mark| mark == count.to_string().as_bytes()))
+    mark.is_ok_and(|mark| mark.is_some_and(|mark| mark == erasure_count.to_string().as_bytes()))
 }
 
-async fn erase(core: &Arc<Core>, state: &Arc<StateDb>, count: u64) -> Result<(), EraseError> {
+async fn erase(
+    core: &Arc<Core>,
+    state: &Arc<StateDb>,
+    erasure_count: u64,
+) -> Result<(), EraseError> {
     // The deletions must be in the database before it is rewritten.
-    let (rows, database) = (Arc::clone(core.replica.state()), Arc::clone(state));
-    run_rewrite(move || rows.write().and_then(|()| database.rewrite())).await?;
+    let (rocks_state, database) = (Arc::clone(core.replica.state()), Arc::clone(state));
+    run_rewrite(move || rocks_state.write().and_then(|()| database.rewrite())).await?;
     truncate_log(core).await?;
     let log = Arc::clone(&core.disk.log);
     run_rewrite(move || log.rewrite()).await?;
 
-    let images = read(core, |work| work.images()).await;
+    let images = read(core, |hq| hq.images()).await;
     let images = images.map_err(|_fatal| EraseError::Interrupted)?;
     let to_keep = images
         .iter()
@@ -125,7 +129,7 @@ async fn erase(core: &Arc<Core>, state: &Arc<StateDb>, count: u64) -> Result<(),
         core.disk.directory.delete_states_set_aside()?;
         core.metrics.states_set_aside.set(0);
         core.disk.images.retain(&to_keep)?;
-        state.set_erasure_mark(count.to_string().as_bytes())
+        state.set_erasure_mark(erasure_count.to_string().as_bytes())
     })
     .await
 }

@@ -70,7 +70,7 @@ pub(crate) async fn append_part(
     part: Bytes,
 ) -> Result<UploadState, ImageError> {
     let encoded_hash = b64::encode_hash(&hash);
-    let announced = read(core, move |work| work.image(&encoded_hash)).await?;
+    let announced = read(core, move |hq| hq.image(&encoded_hash)).await?;
     let announced = announced.ok_or(ImageError::Unknown)?;
     if announced.stored {
         return Ok(UploadState::Stored);
@@ -162,8 +162,8 @@ pub(crate) async fn read_local(core: &Arc<Core>, hash: Hash) -> Result<Option<By
 /// match the hash.
 pub(crate) async fn store(core: &Arc<Core>, hash: Hash, bytes: Bytes) -> Result<bool, ImageError> {
     let announced = || {
-        let name = b64::encode_hash(&hash);
-        read(core, move |work| work.image(&name))
+        let encoded_hash = b64::encode_hash(&hash);
+        read(core, move |hq| hq.image(&encoded_hash))
     };
     let mut entry = announced().await?;
     if entry.is_none() {
@@ -212,19 +212,24 @@ async fn fetch_missing(core: &Arc<Core>, local_hashes: &mut BTreeSet<String>) ->
     if !core.admission.has_image_space() {
         return RemainingWork::Pending;
     }
-    let Ok(images) = read(core, |work| work.images()).await else {
+    let Ok(images) = read(core, |hq| hq.images()).await else {
         return RemainingWork::Pending;
     };
     let mut remaining = RemainingWork::Done;
     let stored = images.into_iter().filter(|image| image.stored);
-    for KnownImage { hash: name, .. } in stored {
-        let Some(hash) = b64::decode_hash(&name).filter(|_| !local_hashes.contains(&name)) else {
+    for KnownImage {
+        hash: encoded_hash, ..
+    } in stored
+    {
+        let Some(hash) =
+            b64::decode_hash(&encoded_hash).filter(|_| !local_hashes.contains(&encoded_hash))
+        else {
             continue;
         };
         if core.disk.images.has(hash.as_bytes())
             || find(core, hash).await.is_ok_and(|found| found.is_some())
         {
-            local_hashes.insert(name);
+            local_hashes.insert(encoded_hash);
         } else {
             remaining = RemainingWork::Pending;
         }

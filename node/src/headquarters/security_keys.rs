@@ -89,8 +89,13 @@ impl Challenges {
     }
 
     /// Whether a key has answered a challenge of this node.
-    pub(crate) fn is_answered(&self, touch: &Touch, key: &SecurityKey, now: Instant) -> bool {
-        let challenge = key.verified_challenge(touch);
+    pub(crate) fn verify_assertion(
+        &self,
+        assertion: &Touch,
+        key: &SecurityKey,
+        now: Instant,
+    ) -> bool {
+        let challenge = key.verified_challenge(assertion);
         challenge.is_some_and(|challenge| self.redeem(&challenge, now))
     }
 }
@@ -171,6 +176,6 @@ mod tests {
             authenticator_data: b64::encode(Token::authenticator_data()),
             signature: b64::encode([0; 64]),
         };
-        assert!(!challenges.is_answered(&touch, &credential, now));
+        assert!(!challenges.verify_assertion(&touch, &credential, now));
     }
 }

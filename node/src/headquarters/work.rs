@@ -62,7 +62,7 @@ pub(crate) fn record<'a>(
     Box::pin(async move {
         check_accepting(core)?;
         let local = || propose(core, command.clone());
-        let remote = |peer| core.peers.forward_work(peer, command.clone());
+        let remote = |peer| core.peers.forward_desk_command(peer, command.clone());
         run_on_leader(core, local, remote).await
     })
 }
@@ -83,13 +83,13 @@ async fn check_support(core: &Arc<Core>) -> Result<(), String> {
     let unsupported: Vec<String> = {
         let observed = core.observations();
         let peers = core.other_members().into_iter();
-        let unsupported = peers.filter(|(peer, _)| !observed.supports_work(*peer));
+        let unsupported = peers.filter(|(peer, _)| !observed.supports_hq(*peer));
         unsupported.map(|(_, node)| node.name).collect()
     };
     if unsupported.is_empty() {
         return Ok(());
     }
-    match read(core, |work| work.was_used()).await {
+    match read(core, |hq| hq.was_used()).await {
         Ok(true) => Ok(()),
         Ok(false) => Err(format!(
             "headquarters can start only when every node runs a release that supports it: start or upgrade {}",
@@ -129,24 +129,24 @@ pub(crate) struct WaitingWork {
 
 /// Reads the waiting work. Units under review in the ledger count as waiting, unless a reviewer is working on them.
 pub(crate) fn waiting_work<T: Tables>(core: &Core, tables: &T) -> Result<WaitingWork, Fault> {
-    let work = Headquarters::new(tables, core.now().get());
-    let mut queues = work.queues()?;
+    let hq = Headquarters::new(tables, core.now().get());
+    let mut queues = hq.queues()?;
     let review = queues.iter_mut().find(|queue| queue.queue == Queue::Review);
-    if let Some(review) = review.filter(|_| work.was_used().unwrap_or(false)) {
+    if let Some(review) = review.filter(|_| hq.was_used().unwrap_or(false)) {
         let held_units = View::new(tables).counts()?.held;
         review.waiting = review.waiting.max(held_units.saturating_sub(review.held));
         let unattended = held_units > 0 && review.held == 0;
-        let since = core
+        let unattended_for = core
             .observations()
-            .record_reviews(unattended, core.uptime());
-        let since = since.map(|since| since.as_secs());
-        review.oldest_seconds = review.oldest_seconds.max(since);
+            .track_unattended_reviews(unattended, core.uptime());
+        let unattended_for = unattended_for.map(|time| time.as_secs());
+        review.oldest_seconds = review.oldest_seconds.max(unattended_for);
     }
     Ok(WaitingWork {
         queues,
-        mailbox_idle_seconds: match work.mailbox_silent_seconds()? {
-            None => mailbox_idle_since_recovery(core, tables, &work)?,
-            silent => silent,
+        mailbox_idle_seconds: match hq.mailbox_silent_seconds()? {
+            None => mailbox_idle_since_recovery(core, tables, &hq)?,
+            idle_seconds => idle_seconds,
         },
     })
 }
@@ -156,10 +156,10 @@ pub(crate) fn waiting_work<T: Tables>(core: &Core, tables: &T) -> Result<Waiting
 fn mailbox_idle_since_recovery<T: Tables>(
     core: &Core,
     tables: &T,
-    work: &Headquarters<'_, T>,
+    hq: &Headquarters<'_, T>,
 ) -> Result<Option<u64>, Fault> {
     let view = View::new(tables);
-    if view.manifests()?.len() < 2 || !work.awaits_mailbox()? {
+    if view.manifests()?.len() < 2 || !hq.awaits_mailbox()? {
         return Ok(None);
     }
     let genesis = view.manifest_at(TreeSize::new(1))?;

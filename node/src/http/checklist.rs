@@ -12,9 +12,9 @@ use note::{SignedNote, b64};
 
 use crate::front::problem::Problem;
 use crate::front::response;
+use crate::headquarters::http::desk_cache::DeskCache;
 use crate::headquarters::http::desk_user::DeskUser;
 use crate::headquarters::http::overview::node_counts;
-use crate::headquarters::http::waiting_cache::WaitingCache;
 use crate::operations::{canary_reports, readiness as health};
 use crate::orders::administrators;
 use crate::orders::members::cluster_status;
@@ -24,13 +24,13 @@ use crate::{Core, ReadFor};
 /// `GET /v1/headquarters/readiness`. Findings name machines and their weaknesses, so only supervisors get them.
 pub(crate) async fn list(
     State(core): State<Arc<Core>>,
-    State(waiting): State<Arc<WaitingCache>>,
-    State(shared): State<Arc<Mutex<SharedFindings>>>,
+    State(cache): State<Arc<DeskCache>>,
+    State(shared_findings): State<Arc<Mutex<SharedFindings>>>,
     DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
-    let mut list = node_checklist(&core, &waiting).await?;
+    let mut list = node_checklist(&core, &cache).await?;
     if person.is_some_and(|person| person.role == Role::Supervisor) {
-        list = list.with(lock(&shared).current(core.clock.seconds().get()));
+        list = list.with(lock(&shared_findings).current(core.clock.seconds().get()));
     }
     Ok(response::json(&list))
 }
@@ -38,8 +38,8 @@ pub(crate) async fn list(
 /// `POST /v1/headquarters/findings`. Administrators may call from any network, as with their orders.
 pub(crate) async fn findings(
     State(core): State<Arc<Core>>,
-    State(waiting): State<Arc<WaitingCache>>,
-    State(shared): State<Arc<Mutex<SharedFindings>>>,
+    State(cache): State<Arc<DeskCache>>,
+    State(shared_findings): State<Arc<Mutex<SharedFindings>>>,
     body: Bytes,
 ) -> Result<Response, Problem> {
     let malformed = || Problem::invalid("this is not a signed note with findings");
@@ -52,15 +52,15 @@ pub(crate) async fn findings(
     }
     let genesis = b64::encode_hash(&core.whoami.genesis);
     let now = core.clock.seconds().get();
-    let result = lock(&shared).keep(findings, &genesis, now);
+    let result = lock(&shared_findings).keep(findings, &genesis, now);
     result.map_err(|error| Problem::invalid(error.to_string()))?;
-    let list = node_checklist(&core, &waiting).await?;
-    let list = list.with(lock(&shared).current(now));
+    let list = node_checklist(&core, &cache).await?;
+    let list = list.with(lock(&shared_findings).current(now));
     Ok(response::json(&list))
 }
 
-async fn node_checklist(core: &Arc<Core>, waiting: &WaitingCache) -> Result<Readiness, Problem> {
-    let headcount = waiting.headcount(core).await?;
+async fn node_checklist(core: &Arc<Core>, cache: &DeskCache) -> Result<Readiness, Problem> {
+    let headcount = cache.headcount(core).await?;
     let reading = core.read_as(ReadFor::Chair, |core, view| {
         Ok((canary_reports::read(core, view)?, view.has_safeguards()?))
     });

@@ -26,7 +26,7 @@ use crate::consensus::barrier;
 use crate::figures::Detail;
 use crate::figures::contest_query::{ChosenContest, NamedContest};
 use crate::figures::response_cache::ResponseCache;
-use crate::figures::snapshot::{self, shared_json};
+use crate::figures::snapshot::{self, cacheable_json};
 use crate::front::access::Access;
 use crate::front::problem::Problem;
 
@@ -177,7 +177,7 @@ impl EventCache {
                 let view = &view.of_contest(key.1);
                 let json = match topic {
                     Topic::Results(visibility, ..) => {
-                        shared_json(&snapshot::read(core, view, Detail::Statewide, visibility)?)
+                        cacheable_json(&snapshot::read(core, view, Detail::Statewide, visibility)?)
                     }
                     Topic::Page(page, _) => serde_json::json!(page.totals(core, view)?),
                 };

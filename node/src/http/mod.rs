@@ -40,7 +40,7 @@ use crate::figures::timeline_reader::TimelineReader;
 use crate::front::is_grpc;
 use crate::front::policy::{PAGE, PROBE, Policies, Policy};
 use crate::front::problem::Problem;
-use crate::headquarters::http::waiting_cache::WaitingCache;
+use crate::headquarters::http::desk_cache::DeskCache;
 
 use crate::headquarters::security_keys::Challenges;
 use crate::identity::tls::TlsIdentity;
@@ -58,7 +58,7 @@ pub(crate) struct AppState {
     page: Arc<PageCache>,
     papers: Arc<PaperCache>,
     timeline: Arc<TimelineReader>,
-    waiting: Arc<WaitingCache>,
+    desk_cache: Arc<DeskCache>,
     challenges: Arc<Challenges>,
     findings: Arc<Mutex<SharedFindings>>,
     certificate: Arc<TlsIdentity>,
@@ -79,7 +79,7 @@ impl AppState {
             page: Arc::new(PageCache::new(Arc::clone(&papers))),
             papers,
             timeline: Arc::default(),
-            waiting: Arc::default(),
+            desk_cache: Arc::default(),
             challenges: Arc::default(),
             findings: Arc::default(),
             certificate: Arc::new(certificate),
@@ -98,7 +98,7 @@ macro_rules! impl_from_ref {
 }
 
 impl_from_ref!(core: Core, exports: ExportCache, results: ResultsCache, events: EventCache, page: PageCache,
-    papers: PaperCache, timeline: TimelineReader, waiting: WaitingCache, challenges: Challenges,
+    papers: PaperCache, timeline: TimelineReader, desk_cache: DeskCache, challenges: Challenges,
     findings: Mutex<SharedFindings>, certificate: TlsIdentity);
 
 /// The pages and health checks, which are not for programs.

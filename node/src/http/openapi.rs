@@ -110,7 +110,8 @@ fn signed_notes() -> Map<String, Value> {
         (ChairMessage::HEAD, "SignedMessage"),
         (Findings::HEAD, "ReadinessFindings"),
     ];
-    let signed = signed.map(|(head, name)| (head.trim_end().to_owned(), reference(name)));
+    let signed =
+        signed.map(|(first_line, name)| (first_line.trim_end().to_owned(), reference(name)));
     Map::from_iter(signed)
 }
 
@@ -119,7 +120,8 @@ fn operation(route: &Route) -> Value {
     let in_path = in_path.map(|param| parameter("path", param));
     let in_query = route.query.iter().map(|param| parameter("query", *param));
     // Without this header a receipt comes as a file, which a generated client would read as JSON.
-    let is_receipt = |(_, _, form): &(_, _, Schema)| matches!(form, Schema::Named("Receipt"));
+    let is_receipt =
+        |(_, _, body_schema): &(_, _, Schema)| matches!(body_schema, Schema::Named("Receipt"));
     let accept = route.responses.iter().any(is_receipt).then(|| {
         json!({
             "name": "accept", "in": "header", "schema": { "type": "string", "default": "application/json" },
@@ -141,13 +143,13 @@ fn operation(route: &Route) -> Value {
             "content": { TEXT: { "schema": schema(Schema::Text) } },
         } },
     });
-    for (media, form) in &route.request {
+    for (media, body_schema) in &route.request {
         operation["requestBody"]["required"] = true.into();
-        operation["requestBody"]["content"][media]["schema"] = schema(*form);
+        operation["requestBody"]["content"][media]["schema"] = schema(*body_schema);
     }
-    for (status, media, form) in &route.responses {
+    for (status, media, body_schema) in &route.responses {
         let response = &mut operation["responses"][status.to_string()];
-        response["content"][media]["schema"] = schema(*form);
+        response["content"][media]["schema"] = schema(*body_schema);
         response["description"] = match status {
             200 => route.summary,
             202 => "Recorded, but there is no receipt yet: request it by the leaf hash",
@@ -225,8 +227,8 @@ fn parameter(location: &str, parameter: Parameter) -> Value {
     })
 }
 
-fn schema(form: Schema) -> Value {
-    match form {
+fn schema(body_schema: Schema) -> Value {
+    match body_schema {
         Schema::Text => json!({ "type": "string" }),
         Schema::Bytes => json!({ "type": "string", "format": "binary" }),
         Schema::Flag => json!({ "type": "boolean" }),

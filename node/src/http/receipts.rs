@@ -30,7 +30,7 @@ const NOT_HERE: &str = "this node has no such leaf; if it was sent a moment ago,
 pub(super) async fn receipt(
     State(core): State<Arc<Core>>,
     Extension(access): Extension<Access>,
-    Path(handle): Path<String>,
+    Path(leaf_id): Path<String>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -39,7 +39,7 @@ pub(super) async fn receipt(
         Some(text) => ReceiptLevel::parse(text)
             .ok_or_else(|| Problem::invalid("a level is `receipt` or `final`"))?,
     };
-    let leaf = match LeafId::parse(&handle)? {
+    let leaf = match LeafId::parse(&leaf_id)? {
         LeafId::Code(code) => find_by_code(&core, code).await?,
         LeafId::Hash(hash) => match receipts::locate(&core, hash).await? {
             LeafLocation::At(index) => LeafRef { index, hash },
@@ -180,9 +180,9 @@ struct SecretaryEntry {
     differs: bool,
 }
 
-fn secretary_entries(recorded: &UnitView) -> Vec<SecretaryEntry> {
-    let attests = recorded.attests.iter();
-    attests
+fn secretary_entries(unit_view: &UnitView) -> Vec<SecretaryEntry> {
+    let second_entries = unit_view.attests.iter();
+    second_entries
         .filter(|attest| attest.signer.slot == Some(Slot::S))
         .map(|attest| SecretaryEntry {
             leaf_index: attest.leaf.get(),
@@ -193,13 +193,13 @@ fn secretary_entries(recorded: &UnitView) -> Vec<SecretaryEntry> {
 
 fn differing_contests<T: Tables>(
     view: &View<'_, T>,
-    recorded: &UnitView,
+    unit_view: &UnitView,
 ) -> Result<Vec<String>, Fault> {
-    let has_difference = secretary_entries(recorded).iter().any(|it| it.differs);
+    let has_difference = secretary_entries(unit_view).iter().any(|it| it.differs);
     let Some(rules) = view.shared_rules()?.filter(|_| has_difference) else {
         return Ok(Vec::new());
     };
-    let mut findings = view.compared_findings(recorded)?;
+    let mut findings = view.compared_findings(unit_view)?;
     findings.retain(|it| it.finding.code == FindingCode::AttestDiffers);
     let cells = findings.iter().flat_map(|it| &it.differences);
     let cells = cells.map(|it| &it.cell).filter(|it| it.group.is_some());
@@ -228,27 +228,27 @@ impl From<Head> for HeadJson {
 }
 
 /// `GET /v1/units/{unit}/head`: shows whether the report of a receipt is the current one.
-pub(super) async fn head(
+pub(super) async fn current_report(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
     let reading = core.read_as(ReadFor::Chair, move |_, view| {
-        let recorded = view.unit(&id)?;
-        let contests = recorded.as_ref().map(|it| differing_contests(view, it));
-        Ok((recorded, contests.transpose()?, view.has_certification()?))
+        let unit_view = view.unit(&id)?;
+        let contests = unit_view.as_ref().map(|it| differing_contests(view, it));
+        Ok((unit_view, contests.transpose()?, view.has_certification()?))
     });
-    let (recorded, contests, certified) = reading.await?;
-    let current = recorded.and_then(|recorded| Some((recorded.head?, recorded)));
-    let (head, recorded) =
+    let (unit_view, contests, certified) = reading.await?;
+    let current = unit_view.and_then(|unit_view| Some((unit_view.head?, unit_view)));
+    let (head, unit_view) =
         current.ok_or_else(|| Problem::not_found(format!("no report counts for `{unit}` here")))?;
-    let figures = recorded.source.as_ref().map(|source| source.figures);
+    let figures = unit_view.source.as_ref().map(|source| source.figures);
     let report = CurrentReport {
         unit,
-        standing: recorded.standing.as_str(),
+        standing: unit_view.standing.as_str(),
         figures_leaf: figures.unwrap_or(head.index).get(),
-        beside: trace::rivals(&recorded).collect(),
-        secretary_entries: secretary_entries(&recorded),
+        beside: trace::rivals(&unit_view).collect(),
+        secretary_entries: secretary_entries(&unit_view),
         differing_contests: contests.unwrap_or_default(),
         head: head.into(),
         certified,

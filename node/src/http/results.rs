@@ -15,9 +15,9 @@ use super::compressed_json::CompressedJson;
 use crate::Core;
 use crate::cache_headers::PublishedHeaders;
 use crate::figures::contest_query::ChosenContest;
-use crate::figures::outlook::{self, QuestionFilter};
+use crate::figures::outlook::{self, OpenUnitFilter};
 use crate::figures::response_cache::ResponseCache;
-use crate::figures::snapshot::{self, shared_json};
+use crate::figures::snapshot::{self, cacheable_json};
 use crate::figures::timeline_reader::TimelineReader;
 use crate::figures::{CACHED_SNAPSHOTS, Detail};
 use crate::front::access::Access;
@@ -37,7 +37,7 @@ const MAX_HELD_UNITS: usize = 200;
 #[derive(Debug)]
 pub(super) struct ResultsCache {
     results: ResponseCache<(Detail, Shown, Option<ContestId>), CompressedJson>,
-    outlook: ResponseCache<(QuestionFilter, Shown, Option<ContestId>), CompressedJson>,
+    outlook: ResponseCache<(OpenUnitFilter, Shown, Option<ContestId>), CompressedJson>,
     canvass: ResponseCache<Shown, CompressedJson>,
     timeline: ResponseCache<Option<ContestId>, CompressedJson>,
 }
@@ -72,7 +72,7 @@ pub(super) async fn results(
     };
     let visibility = visibility(&access, &query)?;
     let compute = CompressedJson::read(&core, contest, move |core, view| {
-        Ok(shared_json(&snapshot::read(
+        Ok(cacheable_json(&snapshot::read(
             core, view, detail, visibility,
         )?))
     });
@@ -95,9 +95,13 @@ pub(super) async fn outlook(
 ) -> Result<Response, Problem> {
     let visibility = visibility(&access, &query)?;
     let (visibility, filter, limit) = match query.get("question").map(String::as_str) {
-        None => (visibility, QuestionFilter::All, MAX_OPEN_UNITS),
+        None => (visibility, OpenUnitFilter::All, MAX_OPEN_UNITS),
         // Reviewers settle these units before they are released.
-        Some("held") => (Shown::Everything, QuestionFilter::Held, MAX_HELD_UNITS),
+        Some("held") => (
+            Shown::Everything,
+            OpenUnitFilter::UnderReview,
+            MAX_HELD_UNITS,
+        ),
         Some(other) => {
             let message = format!("`question` is held or left out, not `{other}`");
             return Err(Problem::invalid(message));

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::figures::contest_query::NamedContest;
 use crate::front::policy::{
-    DESK, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC, PUBLIC_RESULTS, REPORT, SHEET, WORK,
+    CHAIR_READ, DESK, DESK_WRITE, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC, PUBLIC_RESULTS, SHEET,
 };
 use crate::front::response::{self, JSON};
 use crate::headquarters::http::{
@@ -68,17 +68,21 @@ fn public_log() -> Vec<Route> {
                 "The number of leaves of the larger tree; the newest by default",
             )
             .text(),
-        Route::get("/v1/manifests", REPORT.no_figures(), election::manifests)
-            .summary("Every version of the election's manifest")
-            .list("ManifestVersion"),
+        Route::get(
+            "/v1/manifests",
+            CHAIR_READ.no_figures(),
+            election::manifests,
+        )
+        .summary("Every version of the election's manifest")
+        .list("ManifestVersion"),
         Route::get(
             "/v1/manifests/{version}",
-            REPORT.no_figures(),
+            CHAIR_READ.no_figures(),
             election::manifest,
         )
         .summary("A manifest, exactly as signed")
         .text(),
-        Route::get("/v1/files/{hash}", REPORT.no_figures(), election::file)
+        Route::get("/v1/files/{hash}", CHAIR_READ.no_figures(), election::file)
             .summary("Rules, roster, roll or a policy, by the hash in a manifest")
             .text(),
     ]
@@ -224,9 +228,13 @@ fn units() -> Vec<Route> {
         Route::get("/v1/scans/{image}", PUBLIC_RESULTS, scans::scan)
             .summary("A released copy of a paper sheet, on which names are covered")
             .bytes(&COPY_MEDIA_TYPES),
-        Route::get("/v1/units/{unit}/head", REPORT.no_figures(), receipts::head)
-            .summary("The current report of a unit, and its other reports")
-            .json("Standing"),
+        Route::get(
+            "/v1/units/{unit}/head",
+            CHAIR_READ.no_figures(),
+            receipts::current_report,
+        )
+        .summary("The current report of a unit, and its other reports")
+        .json("Standing"),
         Route::get("/v1/units/{unit}/sheet", SHEET.no_figures(), units::sheet)
             .summary("The data that a chair needs to fill in the sheet of a unit")
             .json("Sheet"),
@@ -250,7 +258,7 @@ fn reports() -> Vec<Route> {
             .returns(&[403, 413, 503], TEXT, Text),
         Route::get(
             "/v1/receipts/{handle}",
-            REPORT.one_unit(),
+            CHAIR_READ.one_unit(),
             receipts::receipt,
         )
         .summary("A leaf's receipt; JSON for clients that accept only JSON")
@@ -262,7 +270,7 @@ fn reports() -> Vec<Route> {
         .text()
         .json("Receipt")
         .returns(&[202], JSON, Named("Pending")),
-        Route::get("/v1/status", REPORT.no_figures(), node_status::status)
+        Route::get("/v1/status", CHAIR_READ.no_figures(), node_status::status)
             .summary("The node that answers, and whether it accepts reports")
             .json("Node"),
         Route::get("/v1/openapi.json", PUBLIC.no_figures(), async || {
@@ -286,7 +294,7 @@ fn headquarters() -> Vec<Route> {
             .summary("A precinct's items at headquarters tonight, for signed-in people")
             .security(SIGNED_IN)
             .list("ItemOfUnit"),
-        Route::post("/v1/headquarters/acts", WORK.no_figures(), acts::act)
+        Route::post("/v1/headquarters/acts", DESK_WRITE.no_figures(), acts::act)
             .summary("An action at headquarters or a chair's request; returns the updated desk")
             .security(ANY_CALLER)
             .accepts(JSON, Named("DeskRequest"))
@@ -360,7 +368,7 @@ fn previews() -> Vec<Route> {
 /// Overviews for people at headquarters.
 fn overviews() -> Vec<Route> {
     vec![
-        Route::get("/v1/headquarters/room", DESK, overview::room)
+        Route::get("/v1/headquarters/room", DESK, overview::overview)
             .summary("Open items, the forecast and the nodes, for supervisors")
             .security(ANY_CALLER)
             .returns(&[403], TEXT, Text)
@@ -411,12 +419,14 @@ fn overviews() -> Vec<Route> {
 /// Chairs' calls and photographs.
 fn calls_and_images() -> Vec<Route> {
     vec![
-        Route::get("/v1/units/{unit}/call", DESK.no_figures(), calls::call)
-            .summary(
-                "Whether the chair of a unit is waiting for a call, and how long she will wait",
-            )
-            .security(&[Some("chair"), None])
-            .json("Call"),
+        Route::get(
+            "/v1/units/{unit}/call",
+            DESK.no_figures(),
+            calls::call_status,
+        )
+        .summary("Whether the chair of a unit is waiting for a call, and how long she will wait")
+        .security(&[Some("chair"), None])
+        .json("Call"),
         Route::get("/v1/images/{image}", DESK, images::image)
             .summary("A photograph of a sheet, for signed-in people and registrars")
             .security(&[Some("session"), Some("registrar")])

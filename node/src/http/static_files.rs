@@ -43,7 +43,11 @@ pub(super) async fn desk(
 }
 
 /// Serves a page or a part of one.
-pub(super) async fn page(State(core): State<Arc<Core>>, uri: Uri, request: HeaderMap) -> Response {
+pub(super) async fn page(
+    State(core): State<Arc<Core>>,
+    uri: Uri,
+    request_headers: HeaderMap,
+) -> Response {
     let path = match uri.path() {
         "/" => "board.html",
         "/report" => "report.html",
@@ -53,7 +57,7 @@ pub(super) async fn page(State(core): State<Arc<Core>>, uri: Uri, request: Heade
         path => path.trim_start_matches('/'),
     };
     let Some(file) = PageFiles::get(path) else {
-        if is_script_of_page(path, &request) {
+        if is_script_of_page(path, &request_headers) {
             let headers = [
                 (header::CONTENT_TYPE, media_type(path)),
                 (header::CACHE_CONTROL, "no-store"),
@@ -69,7 +73,7 @@ pub(super) async fn page(State(core): State<Arc<Core>>, uri: Uri, request: Heade
         return (StatusCode::NOT_FOUND, kind, message).into_response();
     };
     let policy = is_page(path).then(|| content_policy(&core.api_addresses(), &core.http_origins));
-    let response = file_response(path, file, policy.as_deref(), &request);
+    let response = file_response(path, file, policy.as_deref(), &request_headers);
     let Some(policy) = policy else {
         return response;
     };
@@ -82,14 +86,14 @@ pub(super) async fn page(State(core): State<Arc<Core>>, uri: Uri, request: Heade
         ("cross-origin-opener-policy", "same-origin"),
     ];
     let hsts = [(header::STRICT_TRANSPORT_SECURITY, "max-age=31536000")];
-    let hsts = has_no_port(&uri, &request).then_some(hsts);
+    let hsts = has_no_port(&uri, &request_headers).then_some(hsts);
     (policy, isolation, hsts, response).into_response()
 }
 
 /// Whether a page requests a script that this node does not have, in order to run it. A service worker requests the
 /// same files to cache them, and must learn that they are missing.
-fn is_script_of_page(path: &str, request: &HeaderMap) -> bool {
-    let destination = request.get("sec-fetch-dest");
+fn is_script_of_page(path: &str, request_headers: &HeaderMap) -> bool {
+    let destination = request_headers.get("sec-fetch-dest");
     path.starts_with("assets/")
         && Path::new(path).extension().is_some_and(|kind| kind == "js")
         && destination.is_some_and(|destination| destination == "script")
@@ -101,7 +105,7 @@ fn file_response(
     path: &str,
     file: PageFile,
     policy: Option<&str>,
-    request: &HeaderMap,
+    request_headers: &HeaderMap,
 ) -> Response {
     let mut hash = file.hash;
     if let Some(policy) = policy {
@@ -118,9 +122,9 @@ fn file_response(
         cache_control,
         content_type: media_type(path),
     };
-    tagged.respond(request, || {
+    tagged.respond(request_headers, || {
         let mut compressed = ENCODINGS.iter().filter_map(|(encoding, suffix)| {
-            let compressed = accepts_encoding(request, encoding)
+            let compressed = accepts_encoding(request_headers, encoding)
                 .then(|| PageFiles::get(&format!("{path}{suffix}")));
             Some((Some(*encoding), compressed??))
         });
@@ -132,8 +136,10 @@ fn file_response(
 /// Whether the page was requested at a public address, which has no port. Browsers that have visited such an address do
 /// not let people ignore certificate warnings for it. At an address with a port, this would also block operators'
 /// services on the same host that do not use TLS.
-fn has_no_port(uri: &Uri, request: &HeaderMap) -> bool {
-    let host = request.get(header::HOST).and_then(|it| it.to_str().ok());
+fn has_no_port(uri: &Uri, request_headers: &HeaderMap) -> bool {
+    let host = request_headers
+        .get(header::HOST)
+        .and_then(|it| it.to_str().ok());
     let authority = uri.authority().map(Authority::as_str).or(host);
     authority.is_some_and(|address| !address.contains(':'))
 }

@@ -95,7 +95,7 @@ pub(super) async fn unit(
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
     access.check_unit(&id)?;
-    let traced = trace::read(&core, id.clone(), contest, access.reach().clone()).await?;
+    let traced = trace::read(&core, id.clone(), contest, access.read_scope().clone()).await?;
     let mut trace = traced.ok_or_else(|| match contest {
         None => unknown_unit(&unit),
         Some(id) => Problem::not_found(format!("the contest `{id}` has no unit `{unit}`")),
@@ -176,10 +176,10 @@ pub(super) async fn sheet(
             return Ok(None);
         };
         let active = core.manifests.current(view)?;
-        let size = unit.size();
+        let delegates_or_voters = unit.size();
         let opens = active.as_ref().map_or(0, |it| it.manifest.opens.get());
         let rehearsal = active.is_some_and(|active| active.is_rehearsal());
-        let has_award = rules.award().is_some();
+        let awards_delegates = rules.award().is_some();
         let (head, settled) = (view.head(&id)?, view.is_settled(unit)?);
         let suspended = view.suspended_keys(&id)?;
         Ok(Some(SheetJson {
@@ -196,8 +196,8 @@ pub(super) async fn sheet(
             name: unit.name.clone(),
             kind: unit.kind.as_str(),
             county: county_name(&roster, unit),
-            delegates: size.filter(|_| has_award),
-            voters: size.filter(|_| !has_award),
+            delegates: delegates_or_voters.filter(|_| awards_delegates),
+            voters: delegates_or_voters.filter(|_| !awards_delegates),
             rules: rules.of_unit(unit).to_string(),
             head: head.map(HeadJson::from),
             settled,

@@ -14,7 +14,7 @@ use crate::StartError;
 use crate::config::{Api, Peers};
 use crate::identity::tls::{self, PeerCredentials, PeerName, TlsIdentity};
 use crate::process::clock::Clock;
-use crate::process::secrets::ExposurePolicy;
+use crate::process::secrets::SecretFilePolicy;
 use crate::process::tasks::every;
 use crate::process::{blocking, lock};
 
@@ -65,9 +65,9 @@ impl Credentials {
         transport: Arc<GrpcTransport>,
         clock: Arc<dyn Clock>,
         metrics: Arc<Metrics>,
-        exposure: ExposurePolicy,
+        secret_policy: SecretFilePolicy,
     ) -> Result<Self, StartError> {
-        let (api_certificate, api_expires) = tls::load_api(&api, exposure)?;
+        let (api_certificate, api_expires) = tls::load_api(&api, secret_policy)?;
         let expiry = &metrics.certificate_expiry;
         expiry.set(CertificateUse::Api, api_expires);
         expiry.set(CertificateUse::Peers, credentials.expires);
@@ -107,23 +107,23 @@ impl Credentials {
     fn reload_if_changed(&self, timing: ReloadTiming) {
         let mut hashes = lock(&self.hashes);
         let [api, peers] = &mut *hashes;
-        if api.is_due(hash_api_files(&self.api), timing) {
+        if api.should_reload(hash_api_files(&self.api), timing) {
             self.log_reload(CertificateUse::Api, self.reload_api());
         }
-        if peers.is_due(hash_peer_files(&self.peers), timing) {
+        if peers.should_reload(hash_peer_files(&self.peers), timing) {
             self.log_reload(CertificateUse::Peers, self.reload_peers());
         }
     }
 
     fn reload_api(&self) -> Result<u64, StartError> {
-        let (certificate, expires) = tls::load_api(&self.api, ExposurePolicy::Warn)?;
+        let (certificate, expires) = tls::load_api(&self.api, SecretFilePolicy::Warn)?;
         self.check_not_expired(expires, &self.api.certificate)?;
         self.api_identity.replace(certificate);
         Ok(expires)
     }
 
     fn reload_peers(&self) -> Result<u64, StartError> {
-        let credentials = PeerCredentials::load(&self.peers, ExposurePolicy::Warn)?;
+        let credentials = PeerCredentials::load(&self.peers, SecretFilePolicy::Warn)?;
         if credentials.name != self.name {
             let PeerName { election, ordinal } = &credentials.name;
             let reason = format!("is that of node {ordinal} of `{election}`, not this one's");
@@ -162,7 +162,7 @@ impl Credentials {
 }
 
 impl FileHashes {
-    fn is_due(&mut self, current: Hash, timing: ReloadTiming) -> bool {
+    fn should_reload(&mut self, current: Hash, timing: ReloadTiming) -> bool {
         let is_stable = current == self.last || timing == ReloadTiming::AtOnce;
         self.last = current;
         if current == self.tried || !is_stable {
@@ -212,7 +212,7 @@ mod tests {
             (3, ReloadTiming::AtOnce, false),
         ] {
             assert_eq!(
-                hashes.is_due(hash(current), timing),
+                hashes.should_reload(hash(current), timing),
                 expected,
                 "{current} {timing:?}"
             );

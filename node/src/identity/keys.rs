@@ -6,7 +6,7 @@ use keyfile::Passphrase;
 use note::{CosignerKey, Origin, SignerKey};
 
 use crate::config::Config;
-use crate::process::secrets::ExposurePolicy;
+use crate::process::secrets::SecretFilePolicy;
 use crate::process::start_error::StartError;
 
 /// The two keys, and the log that they belong to.
@@ -18,10 +18,13 @@ pub(crate) struct NodeKeys {
 }
 
 impl NodeKeys {
-    pub(crate) fn load(config: &Config, exposure: ExposurePolicy) -> Result<Self, StartError> {
+    pub(crate) fn load(
+        config: &Config,
+        secret_policy: SecretFilePolicy,
+    ) -> Result<Self, StartError> {
         let read = |file: &Path| {
             let key = keyfile::read(file).map_err(|error| open_error(file, &error))?;
-            exposure.check("secret key", file, key.exposed())?;
+            secret_policy.check("secret key", file, key.exposed())?;
             Ok::<_, StartError>(key)
         };
         let (log_file, cosigner_file) = (read(&config.keys.log)?, read(&config.keys.cosigner)?);
@@ -31,7 +34,7 @@ impl NodeKeys {
                 let passphrase = Passphrase::read(file);
                 let passphrase = passphrase
                     .map_err(|error| StartError::credential("passphrase", file, cause(&error)))?;
-                exposure.check("passphrase", file, passphrase.exposed())?;
+                secret_policy.check("passphrase", file, passphrase.exposed())?;
                 Some(passphrase)
             }
             Some(_) | None => None,
@@ -136,7 +139,7 @@ mod tests {
     #[test]
     fn sealed_keys_open_with_the_passphrase_of_the_configuration() {
         let (_folder, config) = folder("right");
-        let keys = NodeKeys::load(&config, ExposurePolicy::Refuse).unwrap();
+        let keys = NodeKeys::load(&config, SecretFilePolicy::Refuse).unwrap();
         assert_eq!(keys.origin.as_str(), ORIGIN);
         assert_eq!(keys.log.seed(), [1; 32]);
     }
@@ -150,7 +153,7 @@ mod tests {
             ("absent", "No such file"),
         ] {
             let (_folder, config) = folder(passphrase);
-            let error = NodeKeys::load(&config, ExposurePolicy::Refuse).unwrap_err();
+            let error = NodeKeys::load(&config, SecretFilePolicy::Refuse).unwrap_err();
             assert!(error.to_string().contains(expected), "{error}");
             assert_eq!(error.exit_code(), 64);
         }
@@ -165,10 +168,10 @@ mod tests {
             let (folder, config) = folder("right");
             let open = folder.path().join(open);
             std::fs::set_permissions(&open, std::fs::Permissions::from_mode(0o644)).unwrap();
-            let error = NodeKeys::load(&config, ExposurePolicy::Refuse).unwrap_err();
+            let error = NodeKeys::load(&config, SecretFilePolicy::Refuse).unwrap_err();
             assert!(error.to_string().contains("`chmod 600 "), "{error}");
             assert!(error.to_string().contains(&open.display().to_string()));
-            NodeKeys::load(&config, ExposurePolicy::Warn).unwrap();
+            NodeKeys::load(&config, SecretFilePolicy::Warn).unwrap();
         }
     }
 }

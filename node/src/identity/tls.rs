@@ -15,7 +15,7 @@ use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use crate::config::{Api, Peers};
-use crate::process::secrets::ExposurePolicy;
+use crate::process::secrets::SecretFilePolicy;
 use crate::process::start_error::StartError;
 
 /// The node that a certificate between nodes names: `tally://<election>/node/<ordinal>`.
@@ -69,13 +69,13 @@ pub(crate) struct PeerCredentials {
 /// The public listener's certificate with its key, and when it expires, in Unix seconds.
 pub(crate) fn load_api(
     config: &Api,
-    exposure: ExposurePolicy,
+    secret_policy: SecretFilePolicy,
 ) -> Result<(ActiveCertificate, u64), StartError> {
     let unusable = |file, reason: String| StartError::credential("api certificate", file, &reason);
     let chain = read_chain(&config.certificate, "api certificate")?;
     let expires = expiry(&chain, &config.certificate)?;
     let hosts = chain.first().and_then(hosts).unwrap_or_default().into();
-    let key = exposure.read("api key", &config.key)?;
+    let key = secret_policy.read("api key", &config.key)?;
     let key = PrivateKeyDer::from_pem_slice(key.bytes())
         .map_err(|error| unusable(&config.key, error.to_string()))?;
     let mut server = ServerConfig::builder()
@@ -88,13 +88,16 @@ pub(crate) fn load_api(
 }
 
 impl PeerCredentials {
-    pub(crate) fn load(config: &Peers, exposure: ExposurePolicy) -> Result<Self, StartError> {
+    pub(crate) fn load(
+        config: &Peers,
+        secret_policy: SecretFilePolicy,
+    ) -> Result<Self, StartError> {
         let read = |file: &Path| {
             let read = std::fs::read(file);
             read.map_err(|error| StartError::credential("peer credential", file, &error))
         };
         let certificate = read(&config.certificate)?;
-        let key = exposure.read("peer key", &config.key)?;
+        let key = secret_policy.read("peer key", &config.key)?;
         let chain = read_chain(&config.certificate, "peer certificate")?;
         let name = chain.first().and_then(peer_name).ok_or_else(|| {
             let reason = "has no name of the form `tally://<election>/node/<ordinal>`";

@@ -34,7 +34,7 @@ pub(crate) struct PublicKeys {
 }
 
 /// Checks this node against its line in the manifest. The line of a spare counts as well, because a spare runs with it.
-pub(crate) fn check_node_line(
+pub(crate) fn check_manifest_entry(
     whoami: &Whoami,
     keys: &PublicKeys,
     manifest: &Manifest,
@@ -116,7 +116,7 @@ mod tests {
     fn a_node_is_who_its_line_says() {
         let fixture = Fixture::small();
         let (whoami, keys) = first(&fixture);
-        check_node_line(&whoami, &keys, &fixture.content).unwrap();
+        check_manifest_entry(&whoami, &keys, &fixture.content).unwrap();
     }
 
     #[test]
@@ -125,7 +125,7 @@ mod tests {
         let (whoami, keys) = first(&fixture);
         let other = &fixture.content.nodes[1];
         let refused = |whoami: &Whoami, keys: &PublicKeys| {
-            let error = check_node_line(whoami, keys, &fixture.content).unwrap_err();
+            let error = check_manifest_entry(whoami, keys, &fixture.content).unwrap_err();
             assert_eq!(error.exit_code(), 78);
             error.to_string()
         };

@@ -95,8 +95,8 @@ async fn measure_queues(core: &Arc<Core>) {
     let Ok(waiting) = reading.await else {
         return;
     };
-    let silent = waiting.mailbox_idle_seconds.unwrap_or_default();
-    core.metrics.mailbox_silent.set(silent);
+    let idle_seconds = waiting.mailbox_idle_seconds.unwrap_or_default();
+    core.metrics.mailbox_silent.set(idle_seconds);
     for queue in waiting.queues {
         let label = match queue.queue {
             Queue::Calls => WorkQueue::Calls,

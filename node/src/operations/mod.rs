@@ -22,7 +22,7 @@ use tokio::time::timeout;
 
 use crate::Core;
 use crate::config::Operations;
-use crate::process::secrets::ExposurePolicy;
+use crate::process::secrets::SecretFilePolicy;
 use crate::process::start_error::StartError;
 
 /// The content type of the Prometheus text format.
@@ -40,12 +40,12 @@ impl MetricsToken {
     /// Reads the configured token file.
     pub(crate) fn load(
         config: &Operations,
-        exposure: ExposurePolicy,
+        secret_policy: SecretFilePolicy,
     ) -> Result<Option<Self>, StartError> {
         let Some(file) = &config.token_file else {
             return Ok(None);
         };
-        let secret = exposure.read("operations token", file)?;
+        let secret = secret_policy.read("operations token", file)?;
         let token = secret.bytes().trim_ascii();
         if token.is_empty() {
             return Err(StartError::credential("operations token", file, "is empty"));

@@ -37,7 +37,7 @@ pub(crate) struct Observations {
     unconfirmed: Option<String>,
     refusal_streak: Option<RefusalStreak>,
     /// The nodes that have reported that they can apply work of headquarters.
-    work_supporters: BTreeSet<u64>,
+    hq_supporters: BTreeSet<u64>,
     /// The nodes that have reported that a freeze excludes their builds.
     excluded: BTreeSet<u64>,
     /// The highest rule level that each node supports, and when it last reported it.
@@ -72,17 +72,17 @@ struct RefusalStreak {
 
 impl Observations {
     /// Records whether a node can apply work of headquarters.
-    pub(crate) fn record_work_support(&mut self, peer: u64, is_supported: bool) {
+    pub(crate) fn record_hq_support(&mut self, peer: u64, is_supported: bool) {
         if is_supported {
-            self.work_supporters.insert(peer);
+            self.hq_supporters.insert(peer);
         } else {
-            self.work_supporters.remove(&peer);
+            self.hq_supporters.remove(&peer);
         }
     }
 
     /// Whether a node has reported that it can apply work of headquarters.
-    pub(crate) fn supports_work(&self, peer: u64) -> bool {
-        self.work_supporters.contains(&peer)
+    pub(crate) fn supports_hq(&self, peer: u64) -> bool {
+        self.hq_supporters.contains(&peer)
     }
 
     /// Records whether a freeze excludes a node's build.
@@ -139,7 +139,11 @@ impl Observations {
 
     /// Records whether units are under review while nobody works on any of them. Returns how long that has been the
     /// case.
-    pub(crate) fn record_reviews(&mut self, unattended: bool, now: Duration) -> Option<Duration> {
+    pub(crate) fn track_unattended_reviews(
+        &mut self,
+        unattended: bool,
+        now: Duration,
+    ) -> Option<Duration> {
         self.unreviewed_since = unattended.then(|| self.unreviewed_since.unwrap_or(now));
         self.unreviewed_since.map(|since| now.saturating_sub(since))
     }

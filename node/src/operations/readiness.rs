@@ -287,7 +287,7 @@ fn check_refusals(reason: Refusal, seconds: u64) -> Verdict {
 
 /// A node is ready only after another member has told it which builds may take part.
 fn check_build(core: &Core, status: &ReplicaStatus) -> Verdict {
-    let (builds, build) = (&core.disk.allowed_builds, crate::build());
+    let (builds, build) = (&core.disk.allowed_builds, crate::build_name());
     if builds.check_build(build).is_err() {
         let allowed = builds.names().join(" and ");
         let why = format!(
@@ -314,19 +314,19 @@ fn check_address(core: &Core, status: &ReplicaStatus) -> Verdict {
 fn compare_addresses(whoami: &Whoami, member: &PeerNode, is_unreachable: bool) -> Verdict {
     let peers = (whoami.peer_address.as_str(), member.peer_address.as_str());
     let api = (whoami.api_address.as_str(), member.api_address.as_str());
-    let moved = [("peers", peers), ("api", api)].into_iter();
-    let moved: Vec<String> = moved
+    let mismatches = [("peers", peers), ("api", api)].into_iter();
+    let mismatches: Vec<String> = mismatches
         .filter(|(_, (configured, listed))| configured != listed)
         .map(|(section, (configured, listed))| {
             format!("`{section}.advertise` is {configured}, but the member list has {listed}")
         })
         .collect();
-    let moved = moved.join("; ");
-    match (moved.is_empty(), is_unreachable) {
+    let mismatches = mismatches.join("; ");
+    match (mismatches.is_empty(), is_unreachable) {
         (true, false) => Verdict::Passed,
         (false, false) => Verdict::Warning(
             Cause::AddressChanged,
-            format!("{moved}; start it there, or replace it"),
+            format!("{mismatches}; start it there, or replace it"),
         ),
         (true, true) => Verdict::Failed(
             Cause::Unreachable,
@@ -338,7 +338,7 @@ fn compare_addresses(whoami: &Whoami, member: &PeerNode, is_unreachable: bool) -
         ),
         (false, true) => Verdict::Failed(
             Cause::AddressChanged,
-            format!("{moved}; the others do not reach it: start it there, or replace it"),
+            format!("{mismatches}; the others do not reach it: start it there, or replace it"),
         ),
     }
 }

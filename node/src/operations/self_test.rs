@@ -90,9 +90,9 @@ async fn run(core: &Arc<Core>) -> SelfTestResult {
         let result = result.unwrap_or_else(|_| Err("no answer in time".to_owned()));
         Some((peer, result.err()?))
     });
-    let (path, errors) = tokio::join!(run_steps(core, deadline), join_all(connections));
+    let (steps_result, errors) = tokio::join!(run_steps(core, deadline), join_all(connections));
     SelfTestResult {
-        fault: path.err(),
+        fault: steps_result.err(),
         connection_errors: errors.into_iter().flatten().collect(),
         ended: Instant::now(),
     }

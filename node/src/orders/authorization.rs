@@ -94,16 +94,16 @@ pub(crate) async fn verify_recovery(
 ) -> Result<(), OrderError> {
     let (_, note) = parse_order(core, bytes)?;
     let admins: Vec<VerifierKey> = manifest.keys_of(Role::Admin).cloned().collect();
-    let remaining = core.read(move |_, view| {
-        let mut remaining = Vec::new();
+    let active_admins = core.read(move |_, view| {
+        let mut active_admins = Vec::new();
         for key in admins {
             if !view.has_left(&key, Role::Admin)? {
-                remaining.push(key);
+                active_admins.push(key);
             }
         }
-        Ok(remaining)
+        Ok(active_admins)
     });
-    if signed_by(&note, &remaining.await?) {
+    if signed_by(&note, &active_admins.await?) {
         return Ok(());
     }
     let message =
@@ -155,7 +155,7 @@ pub(crate) fn verify_join(
             "sign with an administrator's key that the manifest names, and run `add` again";
         return Err(OrderRefusal::new("not_countersigned", message, advice));
     }
-    whoami::check_node_line(&core.whoami, &core.disk.public_keys, manifest).map_err(|error| {
+    whoami::check_manifest_entry(&core.whoami, &core.disk.public_keys, manifest).map_err(|error| {
         let advice = "start the node that the manifest names";
         OrderRefusal::new("no_line", error.to_string(), advice)
     })

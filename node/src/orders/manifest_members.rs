@@ -47,7 +47,7 @@ impl ManifestMembers {
     }
 
     /// The kind of line that the manifest has for an ordinal: `node`, `spare` or none.
-    pub(crate) fn line_kind(&self, ordinal: u64) -> &'static str {
+    pub(crate) fn entry_kind(&self, ordinal: u64) -> &'static str {
         let has_line = |lines: &[NodeLine]| lines.iter().any(|line| line.ordinal == ordinal);
         if has_line(&self.manifest.nodes) {
             "node"
@@ -78,7 +78,7 @@ impl ManifestMembers {
         let (current_voters, version) = (members::voters(status), self.version());
         for voter in voters {
             self.check_not_departed(*voter)?;
-            if self.line_kind(*voter) != "node" {
+            if self.entry_kind(*voter) != "node" {
                 return Err(OrderRefusal::new(
                     "no_node_line",
                     format!(
@@ -89,7 +89,7 @@ impl ManifestMembers {
             }
         }
         let mut dropped = current_voters.difference(voters);
-        if let Some(ordinal) = dropped.find(|voter| self.line_kind(**voter) == "node") {
+        if let Some(ordinal) = dropped.find(|voter| self.entry_kind(**voter) == "node") {
             return Err(OrderRefusal::new(
                 "still_counts",
                 format!(
@@ -123,7 +123,7 @@ impl ManifestMembers {
             let advice = "set the voters without it first";
             return Err(OrderRefusal::new("votes", message, advice));
         }
-        if !self.line_kind(ordinal).is_empty() {
+        if !self.entry_kind(ordinal).is_empty() {
             return Err(OrderRefusal::new(
                 "still_named",
                 format!(

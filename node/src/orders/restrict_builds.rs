@@ -39,7 +39,7 @@ fn verify(core: &Core, bytes: &[u8]) -> Result<SignedBuildFreeze, OrderRefusal> 
         let advice = "compare the clocks of the two machines and give it again";
         return Err(OrderRefusal::new("out_of_time", message, advice));
     }
-    let build = crate::build();
+    let build = crate::build_name();
     if !signed.freeze.builds.allow(build) {
         let message = format!("this node runs build {build} and would exclude itself");
         let advice = "use the name of the build from `tally cluster status`";
@@ -80,12 +80,12 @@ pub(crate) fn receive<T: Tables>(
 }
 
 fn save(core: &Core, signed: SignedBuildFreeze) {
-    let freeze = &core.disk.allowed_builds;
-    if let Err(error) = freeze.save(signed) {
+    let allowed_builds = &core.disk.allowed_builds;
+    if let Err(error) = allowed_builds.save(signed) {
         core.fail_on_disk_error(&error);
     }
-    match freeze.check_build(crate::build()) {
-        Err(reason) if freeze.was_ready() => {
+    match allowed_builds.check_build(crate::build_name()) {
+        Err(reason) if allowed_builds.was_ready() => {
             tracing::warn!(%reason, "this node keeps running but cannot start again");
         }
         Err(reason) => core.fatal.set(reason),

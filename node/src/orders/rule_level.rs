@@ -27,7 +27,7 @@ pub(crate) enum NextLevel {
 /// Whether the members support a higher level than `current`.
 pub(crate) fn next_level(core: &Core, current: RuleLevel) -> NextLevel {
     let peers = core.other_members();
-    let (level, since) = {
+    let (level, supported_for) = {
         let mut observed = core.observations();
         observed.common_level(peers.iter().map(|(peer, _)| *peer), core.uptime())
     };
@@ -36,7 +36,7 @@ pub(crate) fn next_level(core: &Core, current: RuleLevel) -> NextLevel {
     } else if core.disk.allowed_builds.names().len() > 1 {
         NextLevel::SeveralBuildsAllowed
     } else {
-        NextLevel::After(level, core.rollback_window.saturating_sub(since))
+        NextLevel::After(level, core.rollback_window.saturating_sub(supported_for))
     }
 }
 
@@ -44,8 +44,8 @@ pub(crate) fn next_level(core: &Core, current: RuleLevel) -> NextLevel {
 /// support for the active level cannot use it. They would judge entries differently from the cluster.
 pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
     let current = core.read_inline(|_, tables| View::new(tables).rule_level())?;
-    let required_level = &core.required_level;
-    if required_level.fetch_max(current.get(), Ordering::AcqRel) < current.get() {
+    let required_rule_level = &core.required_rule_level;
+    if required_rule_level.fetch_max(current.get(), Ordering::AcqRel) < current.get() {
         let required = blocking::in_place(|| core.disk.directory.require_rule_level(current.get()));
         required.unwrap_or_else(|error| core.fail_on_disk_error(&error));
     }
@@ -57,7 +57,7 @@ pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
         return Ok(());
     }
     let own_id = Some(core.whoami.ordinal);
-    if core.replica.read_status(|status| status.leader != own_id) || !core.has_begun()? {
+    if core.replica.read_status(|status| status.leader != own_id) || !core.has_log_begun()? {
         return Ok(());
     }
     let empty_note = Command::note(core.command_time(), Vec::new());

@@ -9,7 +9,7 @@ use crate::process::start_error::StartError;
 
 /// Whether the node starts with such files.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ExposurePolicy {
+pub(crate) enum SecretFilePolicy {
     /// The node does not start. A node that has never run serves nobody yet, so refusing is safe.
     Refuse,
     /// The node starts, and logs a warning each time. A node of an earlier release ran with these files and must not
@@ -17,7 +17,7 @@ pub(crate) enum ExposurePolicy {
     Warn,
 }
 
-impl ExposurePolicy {
+impl SecretFilePolicy {
     /// The rule for the node with this data directory.
     pub(crate) fn for_data_dir(data_dir: &Path) -> Self {
         if data_dir.join("identity").exists() {
@@ -68,7 +68,7 @@ mod tests {
         let (data, key) = (folder.path().join("data"), folder.path().join("api.key"));
         std::fs::write(&key, "secret").unwrap();
         std::fs::set_permissions(&key, std::fs::Permissions::from_mode(0o644)).unwrap();
-        let read = || ExposurePolicy::for_data_dir(&data).read("api key", &key);
+        let read = || SecretFilePolicy::for_data_dir(&data).read("api key", &key);
         let refused = read().unwrap_err();
         assert_eq!(refused.exit_code(), 64);
         let said = refused.to_string();

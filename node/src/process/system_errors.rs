@@ -15,7 +15,7 @@ const MAKE_ROOM: &str = "make room on the disk";
 const CHECK_PATH: &str = "check the path";
 
 /// The system's text, its cause, and what to do.
-const KNOWN: [(&str, Cause, Option<&str>); 13] = [
+const KNOWN_ERRORS: [(&str, Cause, Option<&str>); 13] = [
     ("Input/output error", Cause::Disk, Some(CHECK_DISK)),
     ("No such device", Cause::Disk, Some(CHECK_DISK)),
     ("Stale file handle", Cause::Disk, Some(CHECK_DISK)),
@@ -54,13 +54,18 @@ const KNOWN: [(&str, Cause, Option<&str>); 13] = [
 
 /// The cause of the system's error in `text`, if it is a known one.
 pub(crate) fn cause(text: &str) -> Option<Cause> {
-    let known = KNOWN.iter().find(|(pattern, ..)| text.contains(pattern));
+    let known = KNOWN_ERRORS
+        .iter()
+        .find(|(pattern, ..)| text.contains(pattern));
     known.map(|(_, cause, _)| *cause)
 }
 
 /// Adds to `text` what to do about the system's error in it.
 pub(crate) fn with_advice(text: String) -> String {
-    match KNOWN.iter().find(|(pattern, ..)| text.contains(pattern)) {
+    match KNOWN_ERRORS
+        .iter()
+        .find(|(pattern, ..)| text.contains(pattern))
+    {
         Some((.., Some(advice))) => format!("{text}; {advice}"),
         Some((.., None)) | None => text,
     }

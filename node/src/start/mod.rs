@@ -46,7 +46,7 @@ use crate::identity::tls::{self, PeerCredentials};
 use crate::identity::whoami::Whoami;
 use crate::operations::{self, MetricsToken, leader_watchdog};
 use crate::process::clock::{Clock, SystemClock};
-use crate::process::secrets::ExposurePolicy;
+use crate::process::secrets::SecretFilePolicy;
 use crate::process::start_error::StartError;
 use crate::process::tasks::Tasks;
 use crate::process::trace_file::{TraceFile, TracingObserver};
@@ -140,11 +140,11 @@ impl Environment {
 /// Checks the configured keys and certificates in the same way as a start. It changes nothing.
 pub fn check(config: &Config) -> Result<(), StartError> {
     let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
-    let exposure = ExposurePolicy::for_data_dir(&config.data_dir);
-    NodeKeys::load(config, exposure)?;
-    PeerCredentials::load(&config.peers, exposure)?;
-    tls::load_api(&config.api, exposure)?;
-    MetricsToken::load(&config.operations, exposure)?;
+    let secret_policy = SecretFilePolicy::for_data_dir(&config.data_dir);
+    NodeKeys::load(config, secret_policy)?;
+    PeerCredentials::load(&config.peers, secret_policy)?;
+    tls::load_api(&config.api, secret_policy)?;
+    MetricsToken::load(&config.operations, secret_policy)?;
     Ok(())
 }
 
@@ -167,10 +167,10 @@ impl Node {
     ) -> Result<RunningNode, StartError> {
         // All listeners share one cryptography provider. On a second start in one process, it is already installed.
         let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
-        let exposure = ExposurePolicy::for_data_dir(&config.data_dir);
-        let keys = NodeKeys::load(&config, exposure)?;
-        let peer_credentials = PeerCredentials::load(&config.peers, exposure)?;
-        let token = MetricsToken::load(&config.operations, exposure)?;
+        let secret_policy = SecretFilePolicy::for_data_dir(&config.data_dir);
+        let keys = NodeKeys::load(&config, secret_policy)?;
+        let peer_credentials = PeerCredentials::load(&config.peers, secret_policy)?;
+        let token = MetricsToken::load(&config.operations, secret_policy)?;
         let listeners = Listeners::bind(&config)?;
         let metrics = Arc::new(new_metrics()?);
         config.limits.connections = open_files::raise_limit(config.limits.connections)?;
@@ -188,7 +188,7 @@ impl Node {
             Arc::clone(&transport),
             Arc::clone(&environment.clock),
             Arc::clone(&metrics),
-            exposure,
+            secret_policy,
         )?;
         let trace = open_trace(&config, &environment, &whoami)?;
         let observer = Arc::new(TracingObserver {
@@ -446,8 +446,8 @@ fn new_transport(
 ) -> Result<Arc<GrpcTransport>, StartError> {
     let genesis = note::b64::encode_hash(&whoami.genesis);
     let client = credentials.client.clone();
-    let network = TransportConfig::new(genesis, whoami.ordinal, incarnation, client);
-    GrpcTransport::new(network, consensus.handle.clone())
+    let transport_config = TransportConfig::new(genesis, whoami.ordinal, incarnation, client);
+    GrpcTransport::new(transport_config, consensus.handle.clone())
         .map(Arc::new)
         .map_err(|error| StartError::Replica(error.to_string()))
 }
@@ -469,8 +469,8 @@ async fn start_core(
     Box::pin(restoring).await?;
     let log = Arc::new(RocksLog::new(Arc::clone(&disk.log)));
     let state = Arc::clone(&disk.state);
-    let joining = open::start_replica(&consensus.handle, settings, log, state, &transport);
-    let replica = Box::pin(joining).await?;
+    let starting = open::start_replica(&consensus.handle, settings, log, state, &transport);
+    let replica = Box::pin(starting).await?;
     let peers = PeerCalls::new(transport, replica.watch());
     let clock = Arc::clone(&environment.clock);
     let core = Core::new(whoami, config, clock, metrics, disk, replica, peers);

@@ -102,7 +102,7 @@ fn check_against_manifest(core: &Arc<Core>) -> bool {
         core.fatal.set(error);
         return true;
     }
-    match whoami::check_node_line(&core.whoami, &core.disk.public_keys, &active.manifest) {
+    match whoami::check_manifest_entry(&core.whoami, &core.disk.public_keys, &active.manifest) {
         Ok(()) => {
             let kind = if active.is_rehearsal() {
                 "REHEARSAL"

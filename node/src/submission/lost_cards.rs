@@ -13,8 +13,8 @@ pub(super) fn refusal<T: Tables>(tables: &T, command: &Command) -> Result<Option
         return Ok(None);
     };
     // Reading the staff does not depend on the time.
-    let work = Headquarters::new(tables, 0);
-    Ok(work.refuses_signer(&note)?.then_some(Outcome::Refused {
+    let hq = Headquarters::new(tables, 0);
+    Ok(hq.refuses_signer(&note)?.then_some(Outcome::Refused {
         refusal: Refusal::RevokedKey,
         head: None,
     }))

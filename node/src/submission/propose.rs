@@ -156,8 +156,8 @@ fn founding_level(
     let Some(requested) = requested else {
         return Ok(RuleLevel::FIRST);
     };
-    let has_begun = core.has_begun().map_err(RecordError::stopped);
-    Ok(if has_begun.map_err(to_fatal)? {
+    let has_log_begun = core.has_log_begun().map_err(RecordError::stopped);
+    Ok(if has_log_begun.map_err(to_fatal)? {
         RuleLevel::FIRST
     } else {
         requested.min(RuleLevel::NEWEST)

@@ -14,9 +14,9 @@ pub(crate) struct RecoveryGate(Mutex<BTreeSet<Hash>>);
 impl RecoveryGate {
     /// Replaces the list. A log that has begun and is open is never closed again, because the order that founds a
     /// cluster can be repeated at any time.
-    pub(crate) fn set(&self, leaves: BTreeSet<Hash>, has_begun: bool) {
+    pub(crate) fn set(&self, leaves: BTreeSet<Hash>, has_log_begun: bool) {
         let mut lost_leaves = lock(&self.0);
-        if !has_begun || !lost_leaves.is_empty() {
+        if !has_log_begun || !lost_leaves.is_empty() {
             *lost_leaves = leaves;
         }
     }

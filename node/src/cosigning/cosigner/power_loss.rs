@@ -7,7 +7,7 @@ use super::*;
 
 /// The order of writing and signing in a sequence of requests.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Order {
+enum WriteOrder {
     WriteFirst,
     /// The negative control: the node signs before the write has reached the disk.
     SignFirst,
@@ -26,14 +26,14 @@ struct FileState {
     visible: Option<String>,
     durable: Option<String>,
     dies_after: Option<Step>,
-    order: Order,
+    order: WriteOrder,
 }
 
 #[derive(Clone)]
 struct SimulatedFile(Rc<RefCell<FileState>>);
 
 impl SimulatedFile {
-    fn new(order: Order) -> Self {
+    fn new(order: WriteOrder) -> Self {
         Self(Rc::new(RefCell::new(FileState {
             visible: None,
             durable: None,
@@ -62,7 +62,7 @@ fn crash_error() -> store::Error {
 impl ChecksummedFile for SimulatedFile {
     fn read_checksummed(&self) -> Result<Option<String>, store::Error> {
         let mut disk = self.0.borrow_mut();
-        if disk.order == Order::WriteFirst {
+        if disk.order == WriteOrder::WriteFirst {
             disk.durable = disk.visible.clone();
         }
         Ok(disk.visible.clone())
@@ -75,7 +75,7 @@ impl ChecksummedFile for SimulatedFile {
             return Err(crash_error());
         }
         disk.visible = Some(text.to_owned());
-        if disk.order == Order::SignFirst && disk.durable.is_some() {
+        if disk.order == WriteOrder::SignFirst && disk.durable.is_some() {
             return Ok(());
         }
         if dies_after == Some(Step::Renamed) {
@@ -110,12 +110,12 @@ impl Rng {
 fn start(state: &SimulatedFile, fresh: bool) -> Option<Cosigner<SimulatedFile>> {
     let origin = Origin::parse("tally.example/desk").unwrap();
     let key = CosignerKey::from_seed(origin.cosigner("n1").unwrap(), [3; 32]);
-    let stop = SimulatedFile::new(Order::WriteFirst);
+    let stop = SimulatedFile::new(WriteOrder::WriteFirst);
     Cosigner::open(key, origin, (state.clone(), stop), fresh).ok()
 }
 
 /// Runs one sequence. Returns whether two issued signatures contradict each other.
-fn contradicts_itself(seed: u64, order: Order) -> bool {
+fn contradicts_itself(seed: u64, order: WriteOrder) -> bool {
     let mut rng = Rng(seed);
     let state = SimulatedFile::new(order);
     let mut node = start(&state, true).unwrap();
@@ -180,7 +180,7 @@ fn contradicts_itself(seed: u64, order: Order) -> bool {
 fn no_crash_makes_a_key_sign_against_itself() {
     for seed in 1..=2_000 {
         assert!(
-            !contradicts_itself(seed, Order::WriteFirst),
+            !contradicts_itself(seed, WriteOrder::WriteFirst),
             "sequence of seed {seed}"
         );
     }
@@ -188,5 +188,5 @@ fn no_crash_makes_a_key_sign_against_itself() {
 
 #[test]
 fn a_signature_before_the_write_is_seen_to_contradict_itself() {
-    assert!((1..=2_000).any(|seed| contradicts_itself(seed, Order::SignFirst)));
+    assert!((1..=2_000).any(|seed| contradicts_itself(seed, WriteOrder::SignFirst)));
 }

@@ -20,13 +20,13 @@ const MAX_NAMED: usize = 10;
 
 impl<T: Tables> WarningList<'_, T> {
     pub(super) fn check_open_work(&mut self) -> Result<(), Fault> {
-        let (night, closes) = (self.before, matches!(self.leaf, Leaf::Close(_)));
+        let (night_state, closes) = (self.before, matches!(self.leaf, Leaf::Close(_)));
         let certifies = certified_totals(self.leaf).is_some();
         if certifies {
             self.check_certified_figures()?;
             self.check_contrary_records()?;
         }
-        if certifies || !night.closed && (closes || self.ends_embargo()) {
+        if certifies || !night_state.closed && (closes || self.ends_embargo()) {
             let risk = match (certifies, closes) {
                 (true, _) => "the certified results lack them",
                 (false, true) => {
@@ -34,7 +34,10 @@ impl<T: Tables> WarningList<'_, T> {
                 }
                 (false, false) => "their rooms may still be voting",
             };
-            let (missing, units) = (night.units.saturating_sub(night.reported), night.units);
+            let (missing, units) = (
+                night_state.units.saturating_sub(night_state.reported),
+                night_state.units,
+            );
             let text = format!("{missing} of {units} precincts have not reported; {risk}");
             self.add_count(Code::Unreported, missing, text);
         }
@@ -43,7 +46,7 @@ impl<T: Tables> WarningList<'_, T> {
             self.check_late_reports()?;
             self.check_headquarters()?;
         } else if self.ends_embargo() {
-            self.add_reviews(night.under_review);
+            self.add_reviews(night_state.under_review);
         }
         let early = self.effect.early.iter();
         let names = early.map(|it| format!("{} ({})", it.name, it.unit));
@@ -159,8 +162,8 @@ impl<T: Tables> WarningList<'_, T> {
     /// The names of the precincts whose chairs have sent other figures than those that count.
     fn units_with_rivals(&self) -> Result<Vec<String>, Fault> {
         let (view, roster) = (self.view(), self.view().shared_roster()?);
-        let questions = view.open_questions()?.into_iter();
-        let differing = questions.filter(|it| it.held_for.contains(&FindingCode::RivalDiffers));
+        let open_units = view.open_questions()?.into_iter();
+        let differing = open_units.filter(|it| it.held_for.contains(&FindingCode::RivalDiffers));
         let ids = differing.map(|it| it.unit.id);
         let units = ids.chain(view.uncounted_units()?);
         let names = units.map(|id| scope_name(roster.as_deref(), &Scope::Unit(id)));

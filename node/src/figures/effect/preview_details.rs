@@ -7,7 +7,7 @@ use ledger::{Fault, Tables, View};
 pub(super) struct PreviewDetails {
     pub(super) refusal: Option<Refusal>,
     /// Why the act's precinct is under review afterwards.
-    pub(super) held_for: Vec<FindingCode>,
+    pub(super) review_reasons: Vec<FindingCode>,
     /// Whether the same figures count for the precinct before and after the act.
     pub(super) keeps_figures: bool,
     /// The errors of the precinct's new figures.
@@ -21,17 +21,17 @@ impl PreviewDetails {
         before: &View<'_, B>,
         after: &View<'_, A>,
     ) -> Result<Self, Fault> {
-        let (Some(rules), Some(recorded)) = (after.shared_rules()?, after.unit(id)?) else {
+        let (Some(rules), Some(unit_view)) = (after.shared_rules()?, after.unit(id)?) else {
             return Ok(Self::default());
         };
-        let keeps_figures = before.unit(id)?.and_then(|it| it.worksheet) == recorded.worksheet;
-        let new_sheet = recorded.worksheet.iter().filter(|_| !keeps_figures);
-        let findings = new_sheet.flat_map(|sheet| caucus::findings(&recorded.unit, &rules, sheet));
+        let keeps_figures = before.unit(id)?.and_then(|it| it.worksheet) == unit_view.worksheet;
+        let new_sheet = unit_view.worksheet.iter().filter(|_| !keeps_figures);
+        let findings = new_sheet.flat_map(|sheet| caucus::findings(&unit_view.unit, &rules, sheet));
         let errors = findings.filter(|it| it.severity() == Severity::Error);
         Ok(Self {
             refusal: None,
             broken_rules: errors.collect(),
-            held_for: recorded.held_for,
+            review_reasons: unit_view.held_for,
             keeps_figures,
         })
     }

@@ -66,11 +66,11 @@ impl PreviewedNight {
         self.ask(leaf, false, false)
     }
 
-    fn ask(&self, leaf: &Leaf, with_named: bool, is_new: bool) -> ActEffect {
+    fn ask(&self, leaf: &Leaf, with_exceptions: bool, is_unsigned: bool) -> ActEffect {
         let query = EffectQuery {
             leaf: Some(leaf.clone()),
-            with_named,
-            is_new,
+            with_exceptions,
+            is_unsigned,
         };
         let node = NodeFacts {
             now: self.fixture.header("now").time,

@@ -20,7 +20,7 @@ pub(super) fn compare<B: Tables, A: Tables>(
     before: &View<'_, B>,
     after: &View<'_, A>,
 ) -> Result<(), Fault> {
-    let (Some(rules), Some(roster), Some(old), Some(new), Some(recorded)) = (
+    let (Some(rules), Some(roster), Some(old), Some(new), Some(unit_view)) = (
         after.shared_rules()?,
         after.shared_roster()?,
         before.results(Basis::Reported)?,
@@ -29,7 +29,7 @@ pub(super) fn compare<B: Tables, A: Tables>(
     ) else {
         return Ok(());
     };
-    let unit = &recorded.unit;
+    let unit = &unit_view.unit;
     let summary_pair = summaries(Shown::Everything, before, after)?;
     effect.totals = changed_totals(&rules, [&old, &new], &summary_pair);
     let [old, new] = summary_pair;
@@ -40,9 +40,9 @@ pub(super) fn compare<B: Tables, A: Tables>(
         if contest.is_some_and(|it| rules.of_unit(unit).part(it.id).is_none()) {
             continue;
         }
-        let statewide = lead_effect(&rules, "", [old, new], Summary::ranking);
+        let statewide = leader_change(&rules, "", [old, new], Summary::ranking);
         let in_county = county.map(|county| {
-            lead_effect(&rules, &county.name, [old, new], |it| {
+            leader_change(&rules, &county.name, [old, new], |it| {
                 it.of_county(&county.id)
             })
         });
@@ -80,7 +80,7 @@ pub(super) fn list_contests<B: Tables, A: Tables>(
                 ..TotalEffect::default()
             });
         }
-        let lead = lead_effect(&rules, "", [old, new], Summary::ranking);
+        let lead = leader_change(&rules, "", [old, new], Summary::ranking);
         if !(lead.before.is_empty() && lead.after.is_empty()) {
             effect.leads.push(lead);
         }
@@ -100,7 +100,7 @@ fn summaries<B: Tables, A: Tables>(
 }
 
 /// The seats in one area, before and after. If some of several seats change, it names only those.
-fn lead_effect(
+fn leader_change(
     rules: &Rules,
     area: &str,
     summaries: [&Summary; 2],

@@ -45,7 +45,7 @@ impl<T: Tables> WarningList<'_, T> {
     /// act only those about what stays.
     pub(super) fn finish(mut self) -> Result<Vec<Warning>, Fault> {
         if !self.effect.recorded {
-            self.check_obstacles(self.details.refusal.as_ref())?;
+            self.check_refusals(self.details.refusal.as_ref())?;
             if !self.warnings.is_empty() {
                 return Ok(self.warnings);
             }
@@ -62,9 +62,13 @@ impl<T: Tables> WarningList<'_, T> {
 
     /// Names the reasons for a review, except those that reviewers give themselves.
     fn check_review(&mut self) {
-        let is_own =
+        let is_from_reviewer =
             |code: &&FindingCode| matches!(code, FindingCode::Asked | FindingCode::HeldByReview);
-        let codes = self.details.held_for.iter().filter(|code| !is_own(code));
+        let codes = self
+            .details
+            .review_reasons
+            .iter()
+            .filter(|code| !is_from_reviewer(code));
         let codes: Vec<String> = codes.map(ToString::to_string).collect();
         if !codes.is_empty() {
             let list = codes.join(", ");
@@ -94,7 +98,7 @@ impl<T: Tables> WarningList<'_, T> {
         self.before.embargoed && !self.after.embargoed
     }
 
-    fn check_obstacles(&mut self, refusal: Option<&Refusal>) -> Result<(), Fault> {
+    fn check_refusals(&mut self, refusal: Option<&Refusal>) -> Result<(), Fault> {
         let view = View::new(self.tables);
         let checks_overtaking = view.has_safeguards()? || view.named_by(self.leaf)?.is_some();
         if refusal == Some(&Refusal::Embargoed) {
@@ -188,7 +192,7 @@ impl<T: Tables> WarningList<'_, T> {
         if self.ends_embargo() {
             let text =
                 "This ends the embargo. Every report becomes public and cannot be hidden again.";
-            self.add_names(Code::EndsEmbargo, self.remaining_scopes(), text);
+            self.add_names(Code::EndsEmbargo, self.remaining_exceptions(), text);
             if let Some(planned) = view.embargo()?
                 && let Some(time) = Moment::of_local(&planned).map(Moment::unix)
                 && self.node.now.get() < time
@@ -298,7 +302,7 @@ impl<T: Tables> WarningList<'_, T> {
             Release::Withheld => (Code::StaysPublic, "still public"),
             Release::Released => (Code::StaysWithheld, "still withheld"),
         };
-        let names = self.remaining_scopes();
+        let names = self.remaining_exceptions();
         if !names.is_empty() {
             let text = format!("{label}, by name: {}", names.join(", "));
             self.add_names(code, names, text);
@@ -310,11 +314,11 @@ impl<T: Tables> WarningList<'_, T> {
     }
 
     /// The places that keep the opposite decision.
-    fn remaining_scopes(&self) -> Vec<String> {
+    fn remaining_exceptions(&self) -> Vec<String> {
         let is_signed = |scope: &str| self.effect.acts.iter().any(|act| act.scope == scope);
-        let remaining_scopes = self.effect.exceptions.iter();
-        let remaining_scopes = remaining_scopes.filter(|it| !is_signed(&it.scope));
-        remaining_scopes.map(ToString::to_string).collect()
+        let remaining_exceptions = self.effect.exceptions.iter();
+        let remaining_exceptions = remaining_exceptions.filter(|it| !is_signed(&it.scope));
+        remaining_exceptions.map(ToString::to_string).collect()
     }
 }
 

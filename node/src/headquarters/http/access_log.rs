@@ -22,7 +22,7 @@ pub(super) async fn record(
     let Some(event) = event_of(&command, answer) else {
         return;
     };
-    let card = work::read(core, move |work| card_number(work, &command)).await;
+    let card = work::read(core, move |hq| card_number(hq, &command)).await;
     let reason = match answer {
         Answer::Refused(refusal) => Some(refusal.code()),
         Answer::Done { .. } => None,
@@ -72,10 +72,10 @@ fn event_of(command: &Command, answer: &Answer) -> Option<DeskAccess> {
 
 /// The card that a command is about.
 fn card_number<T: Tables>(
-    work: &Headquarters<'_, T>,
+    hq: &Headquarters<'_, T>,
     command: &Command,
 ) -> Result<Option<PersonNumber>, Fault> {
-    let holder = |key, card| Ok(work.holder_of(key, card)?.map(|it| it.number));
+    let holder = |key, card| Ok(hq.holder_of(key, card)?.map(|it| it.number));
     if let Command::SignIn { card, .. } = command {
         return holder(None, card);
     }
@@ -89,6 +89,6 @@ fn card_number<T: Tables>(
         },
         (None, Some((_, Act::Unlock { person } | Act::Dismiss { person }))) => Ok(Some(person)),
         // An admitted person gets the next number.
-        (None, _) => Ok(work.people()?.iter().map(|it| it.number).max()),
+        (None, _) => Ok(hq.people()?.iter().map(|it| it.number).max()),
     }
 }

@@ -16,9 +16,9 @@ use serde::Serialize;
 use telemetry::{DeskAccess, Lane};
 
 use super::desk::{CallerKind, desk_response};
+use super::desk_cache::DeskCache;
 use super::refusal::refusal_response;
 use super::sign_in::{self, CommandWithSession};
-use super::waiting_cache::WaitingCache;
 use super::{access_log, desk_user, lookups};
 use crate::Core;
 use crate::consensus::barrier;
@@ -45,7 +45,7 @@ pub(crate) struct KeyChallenge {
 /// `POST /v1/headquarters/acts`
 pub(crate) async fn act(
     State(core): State<Arc<Core>>,
-    State(waiting): State<Arc<WaitingCache>>,
+    State(cache): State<Arc<DeskCache>>,
     State(challenges): State<Arc<Challenges>>,
     extensions: Extensions,
     headers: HeaderMap,
@@ -95,7 +95,7 @@ pub(crate) async fn act(
             if caller.lane == Lane::Desk {
                 core.admission.record_authenticity(&caller, true);
             }
-            desk_response(&core, &waiting, session, caller_kind, item).await
+            desk_response(&core, &cache, session, caller_kind, item).await
         }
         Answer::Refused(refusal) => {
             if refusal == Refusal::BadSignature {
@@ -111,13 +111,13 @@ pub(crate) async fn act(
 async fn execute(core: &Arc<Core>, command: Command) -> Result<Answer, Problem> {
     let mut author = None;
     if let Some((session, act)) = command.session_act()
-        && let Some((person, key)) = desk_user::person_and_key_status(core, session).await?
+        && let Some((person, key_status)) = desk_user::person_and_key_status(core, session).await?
     {
-        let is_work = !matches!(act, Act::Stay | Act::SignOut | Act::OfferKey { .. });
-        if is_work && key == KeyStatus::Revoked {
+        let needs_valid_key = !matches!(act, Act::Stay | Act::SignOut | Act::OfferKey { .. });
+        if needs_valid_key && key_status == KeyStatus::Revoked {
             return Ok(Answer::Refused(Refusal::Dismissed));
         }
-        if matches!(act, Act::DropProposal { .. }) && key != KeyStatus::InForce {
+        if matches!(act, Act::DropProposal { .. }) && key_status != KeyStatus::InForce {
             return Ok(Answer::Refused(Refusal::NotYours));
         }
         author = Some(person.number);
@@ -137,7 +137,7 @@ async fn has_retired_card(core: &Arc<Core>, note: &str) -> Result<bool, Problem>
     let Ok(note) = note::SignedNote::parse(note.as_bytes()) else {
         return Ok(false);
     };
-    Ok(work::read(core, move |work| work.refuses_signer(&note)).await?)
+    Ok(work::read(core, move |hq| hq.refuses_signer(&note)).await?)
 }
 
 /// Whether registrars, publishers or chairs sign these requests. Signed requests are accepted from every network.
@@ -175,7 +175,7 @@ async fn security_keys(
     core: &Arc<Core>,
     number: PersonNumber,
 ) -> Result<Vec<SecurityKey>, Problem> {
-    let person = work::read(core, move |work| work.person(number)).await?;
+    let person = work::read(core, move |hq| hq.person(number)).await?;
     let keys = person.iter().flat_map(Person::parsed_security_keys);
     Ok(keys.collect())
 }
@@ -249,11 +249,14 @@ async fn check_security_key(
     core: &Arc<Core>,
     challenges: &Challenges,
     number: PersonNumber,
-    touch: &Touch,
+    assertion: &Touch,
 ) -> Result<(), Problem> {
     let keys = security_keys(core, number).await?;
-    let has_answered = |key| challenges.is_answered(touch, key, Instant::now());
-    if keys.iter().any(|it| it.id == touch.id && has_answered(it)) {
+    let has_answered = |key| challenges.verify_assertion(assertion, key, Instant::now());
+    if keys
+        .iter()
+        .any(|it| it.id == assertion.id && has_answered(it))
+    {
         return Ok(());
     }
     let reason = Some(Refusal::BadSignature.code());

@@ -10,7 +10,7 @@ use axum::response::Response;
 use headquarters::{CallStatus, EnteredReport, Headquarters, MessageToChair};
 use ledger::View;
 
-use super::waiting_cache::WaitingCache;
+use super::desk_cache::DeskCache;
 use crate::front::claim::signed_request;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
@@ -19,9 +19,9 @@ use crate::{Core, ReadFor};
 
 /// `GET /v1/units/{unit}/call`. A caller without a signed request, such as a page of an earlier release, gets an empty
 /// status.
-pub(crate) async fn call(
+pub(crate) async fn call_status(
     State(core): State<Arc<Core>>,
-    State(waiting): State<Arc<WaitingCache>>,
+    State(cache): State<Arc<DeskCache>>,
     extensions: Extensions,
     headers: HeaderMap,
     Path(unit): Path<String>,
@@ -32,8 +32,8 @@ pub(crate) async fn call(
     };
     let path_unit = id.clone();
     let read = core.read_tables(ReadFor::Chair, move |core, tables| {
-        let work = Headquarters::new(tables, core.now().get());
-        let signer_unit = work.verify_call_question(&signed_request)?;
+        let hq = Headquarters::new(tables, core.now().get());
+        let signer_unit = hq.verify_call_question(&signed_request)?;
         if !signer_unit.is_ok_and(|signer_unit| signer_unit == path_unit.as_str()) {
             return Ok((false, None));
         }
@@ -46,9 +46,9 @@ pub(crate) async fn call(
         let message = "only the chair of a precinct is told of her call";
         return Err(Problem::new(StatusCode::FORBIDDEN, message));
     }
-    let calls = waiting.calls(&core).await?;
+    let calls = cache.calls(&core).await?;
     let progress = calls.get(id.as_str());
-    let messages = waiting.messages(&core).await?;
+    let messages = cache.messages(&core).await?;
     let unread = messages.unread_by(id.as_str()).map(|it| MessageToChair {
         number: it.number,
         note: it.note.clone(),

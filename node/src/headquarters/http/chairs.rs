@@ -6,8 +6,8 @@ use axum::extract::State;
 use axum::response::Response;
 use headquarters::Refusal;
 
+use super::desk_cache::DeskCache;
 use super::desk_user::DeskUser;
-use super::waiting_cache::WaitingCache;
 use crate::Core;
 use crate::front::problem::Problem;
 use crate::front::response;
@@ -15,12 +15,12 @@ use crate::front::response;
 /// `GET /v1/headquarters/chairs`
 pub(crate) async fn chairs(
     State(core): State<Arc<Core>>,
-    State(waiting): State<Arc<WaitingCache>>,
+    State(cache): State<Arc<DeskCache>>,
     DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     if !person.ok_or(Refusal::SignedOut)?.role.may_call_chairs() {
         return Err(Refusal::NotYours.into());
     }
-    let chairs = waiting.chairs(&core).await?;
+    let chairs = cache.chairs(&core).await?;
     Ok(response::json(&*chairs))
 }

@@ -15,7 +15,7 @@ use ledger::{Fault, RuleChange, Tables, View};
 use note::b64;
 use receipt::leaf::Role as KeyRole;
 
-use super::waiting_cache::WaitingCache;
+use super::desk_cache::DeskCache;
 use crate::cache_headers::CONFIRMED_AGO;
 use crate::figures::snapshot::confirmed_ms_ago;
 use crate::front::claim::session;
@@ -27,7 +27,7 @@ use crate::{Core, ReadFor};
 /// `GET /v1/headquarters`. A node without a leader answers too, so a header gives the age of its state.
 pub(crate) async fn desk(
     State(core): State<Arc<Core>>,
-    State(waiting): State<Arc<WaitingCache>>,
+    State(cache): State<Arc<DeskCache>>,
     extensions: Extensions,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -38,7 +38,7 @@ pub(crate) async fn desk(
         Err(_outside) if session.is_none() => CallerKind::Outsider,
         Err(outside) => return Err(outside.into()),
     };
-    let mut response = desk_response(&core, &waiting, session, caller_kind, None).await?;
+    let mut response = desk_response(&core, &cache, session, caller_kind, None).await?;
     let age_ms = confirmed_ms_ago(&core);
     response.headers_mut().insert(CONFIRMED_AGO, age_ms.into());
     Ok(response)
@@ -55,17 +55,17 @@ pub(super) enum CallerKind {
 
 pub(super) async fn desk_response(
     core: &Arc<Core>,
-    waiting: &WaitingCache,
+    cache: &DeskCache,
     session: Option<SecretHash>,
     caller_kind: CallerKind,
     new_item: Option<ItemId>,
 ) -> Result<Response, Problem> {
-    let waiting_work = waiting.waiting_work(core).await?;
+    let waiting_work = cache.waiting_work(core).await?;
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
-        let work = Headquarters::new(tables, core.now().get());
+        let hq = Headquarters::new(tables, core.now().get());
         let view = View::new(tables);
         let signed_in = match session {
-            Some(session) => work.signed_in(&session)?,
+            Some(session) => hq.signed_in(&session)?,
             None => None,
         };
         let active = core.manifests.current(&view)?;
@@ -74,41 +74,41 @@ pub(super) async fn desk_response(
             genesis: b64::encode_hash(&core.whoami.genesis),
             rehearsal: active.is_some_and(|active| active.is_rehearsal()),
             embargoed: view.is_embargoed()?,
-            time: Some(work.time()?),
+            time: Some(hq.time()?),
             proofs: view.follows(RuleChange::ProvenActs)?,
             queues: waiting_work.queues.clone(),
             mailbox_silent_seconds: waiting_work.mailbox_idle_seconds,
             made: new_item,
-            forgotten: erase::last_erasure(core, &work)?,
-            still_open: work.deletion_blocker()?,
+            forgotten: erase::last_erasure(core, &hq)?,
+            still_open: hq.deletion_blocker()?,
             ..Desk::default()
         };
         match caller_kind {
             CallerKind::Registrar => {
-                desk.offered = pending_offers(&view, &work)?;
-                desk.cards = Some(work.card_holders()?);
+                desk.offered = keys_awaiting_enrolment(&view, &hq)?;
+                desk.cards = Some(hq.card_holders()?);
             }
             CallerKind::Outsider => desk.queues.clear(),
             CallerKind::Insider => {}
         }
         if let Some((person, session)) = signed_in {
-            if work.key_status(&desk.election, person.number)? != KeyStatus::Revoked {
-                desk.item = work.item_of(person.number)?;
-                desk.given = work.reserved_item(person.number)?;
+            if hq.key_status(&desk.election, person.number)? != KeyStatus::Revoked {
+                desk.item = hq.item_of(person.number)?;
+                desk.given = hq.reserved_item(person.number)?;
             }
             if person.role == Role::Supervisor {
-                desk.stations = work.stations()?;
-                desk.doors = work.admission_requests()?;
+                desk.stations = hq.stations()?;
+                desk.doors = hq.admission_requests()?;
             }
             if person.role.works_on(Queue::Review) {
-                (desk.uncounted, desk.disputed) = (uncounted_names(&view)?, work.disputed_names()?);
+                (desk.uncounted, desk.disputed) = (uncounted_names(&view)?, hq.disputed_names()?);
             }
             if person.role == Role::Publisher {
-                desk.proposals = work.proposals()?;
+                desk.proposals = hq.proposals()?;
             }
-            desk.version = work.version()?;
-            let decision = work.decision_view(person.queue_change)?;
-            desk.me = Some(own_profile(&view, person, decision, session)?);
+            desk.version = hq.version()?;
+            let queue_change = hq.decision_view(person.queue_change)?;
+            desk.me = Some(own_profile(&view, person, queue_change, session)?);
         } else {
             // The names of the people who work here are shown only to signed-in people.
             desk.queues
@@ -121,20 +121,20 @@ pub(super) async fn desk_response(
 }
 
 /// The keys that still need the signatures of two registrars.
-fn pending_offers<T: Tables>(
+fn keys_awaiting_enrolment<T: Tables>(
     view: &View<'_, T>,
-    work: &Headquarters<'_, T>,
+    hq: &Headquarters<'_, T>,
 ) -> Result<Vec<Offer>, Fault> {
     let mut active_keys = view.keys_of(KeyRole::Operator)?;
     active_keys.extend(view.keys_of(KeyRole::Reviewer)?);
     active_keys.extend(view.keys_of(KeyRole::Publisher)?);
     let mut offers = Vec::new();
-    let people = work.people()?.into_iter();
+    let people = hq.people()?.into_iter();
     for person in people.filter(|person| !person.dismissed) {
-        let admission = work.decision_view(person.admission)?;
-        let waiting = person.keys.into_iter();
-        let waiting = waiting.filter(|vkey| !active_keys.contains(vkey));
-        offers.extend(waiting.map(|vkey| Offer {
+        let admission = hq.decision_view(person.admission)?;
+        let pending_keys = person.keys.into_iter();
+        let pending_keys = pending_keys.filter(|vkey| !active_keys.contains(vkey));
+        offers.extend(pending_keys.map(|vkey| Offer {
             number: person.number,
             name: person.name.clone(),
             role: person.role,
@@ -150,7 +150,7 @@ fn pending_offers<T: Tables>(
 fn own_profile<T: Tables>(
     view: &View<'_, T>,
     person: Person,
-    decision: Option<DecisionView>,
+    queue_change: Option<DecisionView>,
     session: Session,
 ) -> Result<Me, Fault> {
     let in_force = view.keys_of(person.role.signs_as())?;
@@ -172,7 +172,7 @@ fn own_profile<T: Tables>(
         name: person.name,
         role: person.role,
         queue: person.queue,
-        sent: decision,
+        sent: queue_change,
         station: session.station,
         proven: session.key.is_some(),
         ended: person.ended,

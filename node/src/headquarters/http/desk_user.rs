@@ -38,7 +38,7 @@ pub(super) async fn person(
         return Ok(None);
     };
     let holder = person_and_key_status(core, session).await?;
-    let holder = holder.filter(|(_, key)| *key != KeyStatus::Revoked);
+    let holder = holder.filter(|(_, key_status)| *key_status != KeyStatus::Revoked);
     Ok(holder.map(|(person, _)| person))
 }
 
@@ -48,12 +48,12 @@ pub(super) async fn person_and_key_status(
     session: SecretHash,
 ) -> Result<Option<(Person, KeyStatus)>, Problem> {
     let election = core.whoami.election.clone();
-    let reading = work::read(core, move |work| {
-        let Some((person, _)) = work.signed_in(&session)? else {
+    let reading = work::read(core, move |hq| {
+        let Some((person, _)) = hq.signed_in(&session)? else {
             return Ok(None);
         };
-        let key = work.key_status(&election, person.number)?;
-        Ok(Some((person, key)))
+        let key_status = hq.key_status(&election, person.number)?;
+        Ok(Some((person, key_status)))
     });
     Ok(reading.await?)
 }

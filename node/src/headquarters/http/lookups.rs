@@ -23,7 +23,7 @@ pub(super) async fn find_code(
     unit: Option<String>,
 ) -> Result<Response, Problem> {
     person(core, headers).await?.ok_or(Refusal::SignedOut)?;
-    let found = work::read(core, move |work| work.find_code(&code, unit.as_deref()));
+    let found = work::read(core, move |hq| hq.find_code(&code, unit.as_deref()));
     Ok(match found.await? {
         Ok(found) => response::json(&CodeLookup { found }),
         Err(refusal) => refusal_response(&refusal),
@@ -37,6 +37,6 @@ pub(crate) async fn history(
     DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::SignedOut)?;
-    let history = work::read(&core, move |work| work.history_of(&unit));
+    let history = work::read(&core, move |hq| hq.history_of(&unit));
     Ok(response::json(&history.await?))
 }

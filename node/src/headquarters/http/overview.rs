@@ -16,7 +16,7 @@ use crate::front::response;
 use crate::{Core, ReadFor};
 
 /// `GET /v1/headquarters/room`
-pub(crate) async fn room(
+pub(crate) async fn overview(
     State(core): State<Arc<Core>>,
     State(timeline): State<Arc<TimelineReader>>,
     DeskUser(person): DeskUser,
@@ -24,7 +24,7 @@ pub(crate) async fn room(
     if person.is_none_or(|person| person.role != Role::Supervisor) {
         return Err(Refusal::NotYours.into());
     }
-    let ((recent_count, seconds), quiet_seconds) = {
+    let ((recent_count, window_seconds), seconds_since_report) = {
         let (timeline, now) = (timeline.read(&core).await?, core.now_seconds());
         (
             timeline.recent_reports(now),
@@ -32,18 +32,18 @@ pub(crate) async fn room(
         )
     };
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
-        let work = Headquarters::new(tables, core.now().get());
+        let hq = Headquarters::new(tables, core.now().get());
         let progress = Progress::read(&View::new(tables))?;
         let pace = Pace {
             reported: progress.reported,
             expected: progress.total,
             recent_reports: recent_count,
-            within: Duration::from_secs(seconds),
-            quiet: quiet_seconds.map(Duration::from_secs),
+            within: Duration::from_secs(window_seconds),
+            quiet: seconds_since_report.map(Duration::from_secs),
         };
         Ok(Overview {
-            items: work.open_items()?,
-            forecast: work.forecast(pace)?,
+            items: hq.open_items()?,
+            forecast: hq.forecast(pace)?,
             machines: node_counts(core),
         })
     });
@@ -56,8 +56,8 @@ pub(crate) async fn reviews(
     DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::SignedOut)?;
-    let reading = crate::headquarters::work::read(&core, |work| {
-        let mut items = work.open_items()?;
+    let reading = crate::headquarters::work::read(&core, |hq| {
+        let mut items = hq.open_items()?;
         items.retain(|item| item.queue == headquarters::Queue::Review);
         Ok(items)
     });

@@ -29,7 +29,7 @@ pub(crate) async fn list(
         let message = "the list of photographs needs a request that a registrar has signed";
         return Err(Problem::new(StatusCode::UNAUTHORIZED, message));
     }
-    let photographs = work::read(&core, |work| work.photographs()).await?;
+    let photographs = work::read(&core, |hq| hq.photographs()).await?;
     Ok(response::json(&photographs))
 }
 

@@ -18,7 +18,7 @@ use serde::Serialize;
 use crate::consensus::barrier;
 use crate::figures::contest_query::ChosenContest;
 use crate::figures::paper_cache::PaperCache;
-use crate::figures::snapshot::shared_json;
+use crate::figures::snapshot::cacheable_json;
 use crate::figures::{Detail, effect, snapshot};
 use crate::front::problem::Problem;
 use crate::front::response;
@@ -30,13 +30,13 @@ pub(crate) async fn preview(
     ChosenContest(contest): ChosenContest,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
-    let decision = ProposedRelease::from_query(&query)?;
+    let proposal = ProposedRelease::from_query(&query)?;
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
-        let overlay = decision.apply(tables)?;
+        let overlay = proposal.apply(tables)?;
         let view = View::new(&overlay).of_contest(contest);
         snapshot::read(core, &view, Detail::Areas, Shown::Released)
     });
-    Ok(response::json(&shared_json(&reading.await?)))
+    Ok(response::json(&cacheable_json(&reading.await?)))
 }
 
 /// `GET /v1/headquarters/page?act=&county=&unit=&named=`: the same as the results page would get it.
@@ -45,9 +45,9 @@ pub(crate) async fn page(
     State(papers): State<Arc<PaperCache>>,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
-    let decision = ProposedRelease::from_query(&query)?;
+    let proposal = ProposedRelease::from_query(&query)?;
     let reading = core.read_tables(ReadFor::Chair, move |_, tables| {
-        let overlay = decision.apply(tables)?;
+        let overlay = proposal.apply(tables)?;
         let mut totals = export::page::Totals::for_publishers(&View::new(&overlay))?;
         if let Some(totals) = &mut totals {
             totals.paper = papers.read(&View::new(tables))?.counts();
@@ -74,7 +74,7 @@ struct ProposedRelease {
     release: Release,
     scope: Scope,
     /// Whether it is also made for the narrower scopes that earlier acts have named.
-    with_named: bool,
+    with_exceptions: bool,
 }
 
 impl ProposedRelease {
@@ -94,13 +94,13 @@ impl ProposedRelease {
         Ok(Self {
             release,
             scope,
-            with_named: parse_flag(query, "named")?,
+            with_exceptions: parse_flag(query, "named")?,
         })
     }
 
     fn apply<T: Tables>(self, tables: &T) -> Result<Overlay<'_, T>, Fault> {
         let mut scopes = vec![self.scope.clone()];
-        if self.with_named {
+        if self.with_exceptions {
             let exceptions = View::new(tables).exceptions(&self.scope, self.release)?;
             scopes.extend(exceptions.into_iter().map(|exception| exception.scope));
         }

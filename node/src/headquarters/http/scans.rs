@@ -96,8 +96,8 @@ async fn released_copy(
 
 /// The media type of a released copy, if the public may see it now.
 fn released_media_type<T: Tables>(tables: &T, copy: &Hash) -> Result<Option<&'static str>, Fault> {
-    let work = Headquarters::new(tables, 0);
-    let Some(scan) = work.scan_of_copy(&b64::encode_hash(copy))? else {
+    let hq = Headquarters::new(tables, 0);
+    let Some(scan) = hq.scan_of_copy(&b64::encode_hash(copy))? else {
         return Ok(None);
     };
     let Ok(unit) = UnitId::parse(&scan.unit) else {

@@ -49,12 +49,12 @@ pub(crate) async fn list(
     person.ok_or(Refusal::NotYours)?;
     let history = timeline.read(&core).await?;
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
-        let work = Headquarters::new(tables, core.now().get());
+        let hq = Headquarters::new(tables, core.now().get());
         let Some(roster) = View::new(tables).shared_roster()? else {
             return Ok(Vec::new());
         };
-        let comments = work.comment_counts()?;
-        let people = people_names(&work)?;
+        let comments = hq.comment_counts()?;
+        let people = people_names(&hq)?;
         let papers = papers.read(&View::new(tables))?.clone();
         let precincts = roster.precincts();
         let rows = precincts.map(|unit| {
@@ -82,9 +82,9 @@ pub(crate) async fn list(
 }
 
 fn people_names<T: Tables>(
-    work: &Headquarters<'_, T>,
+    hq: &Headquarters<'_, T>,
 ) -> Result<BTreeMap<PersonNumber, String>, Fault> {
-    let people = work.people()?.into_iter();
+    let people = hq.people()?.into_iter();
     Ok(people.map(|person| (person.number, person.name)).collect())
 }
 
@@ -95,13 +95,13 @@ pub(crate) async fn sheet(
     DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::NotYours)?;
-    let reading = work::read(&core, move |work| {
-        let mut items = work.open_items()?;
+    let reading = work::read(&core, move |hq| {
+        let mut items = hq.open_items()?;
         items.retain(|item| item.unit.as_ref() == Some(&unit));
         Ok(SheetNotes {
-            comments: work.comments(&unit)?,
+            comments: hq.comments(&unit)?,
             items,
-            people: people_names(work)?,
+            people: people_names(hq)?,
         })
     });
     Ok(response::json(&reading.await?))

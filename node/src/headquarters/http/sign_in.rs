@@ -32,7 +32,7 @@ pub(super) async fn with_card(
         return Err(Problem::invalid("this sign-in names no card"));
     };
     let session = sign_in.session;
-    let command = if is_listed(core, &key).await? {
+    let command = if is_card_listed(core, &key).await? {
         Command::ProvenSignIn { note }
     } else {
         Command::SignIn {
@@ -55,10 +55,10 @@ pub(super) fn with_security_key(text: String, touch: Touch) -> Result<CommandWit
 }
 
 /// Whether a registrar has listed a card with this key. If not, this node first catches up with the cluster.
-async fn is_listed(core: &Arc<Core>, key: &str) -> Result<bool, Problem> {
+async fn is_card_listed(core: &Arc<Core>, key: &str) -> Result<bool, Problem> {
     let lookup = || {
         let key = key.to_owned();
-        work::read(core, move |work| work.knows_card_key(&key))
+        work::read(core, move |hq| hq.knows_card_key(&key))
     };
     if lookup().await? {
         return Ok(true);
@@ -116,5 +116,5 @@ async fn card_holder(
     card: &SecretHash,
 ) -> Result<Option<Person>, Problem> {
     let (key, card) = (key.map(str::to_owned), card.clone());
-    Ok(work::read(core, move |work| work.holder_of(key.as_deref(), &card)).await?)
+    Ok(work::read(core, move |hq| hq.holder_of(key.as_deref(), &card)).await?)
 }

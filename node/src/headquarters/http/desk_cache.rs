@@ -25,7 +25,7 @@ const CALLS_MAX_AGE: Duration = Duration::from_secs(2);
 
 /// The last results.
 #[derive(Debug, Default)]
-pub(crate) struct WaitingCache {
+pub(crate) struct DeskCache {
     waiting_work: ResponseCache<(), WaitingWork>,
     calls: ResponseCache<(), BTreeMap<String, CallProgress>>,
     messages: ResponseCache<(), Messages>,
@@ -33,7 +33,7 @@ pub(crate) struct WaitingCache {
     headcount: ResponseCache<(), Headcount>,
 }
 
-impl WaitingCache {
+impl DeskCache {
     /// The queues and the mailbox.
     pub(super) async fn waiting_work(
         &self,
@@ -50,28 +50,28 @@ impl WaitingCache {
         &self,
         core: &Arc<Core>,
     ) -> Result<Arc<BTreeMap<String, CallProgress>>, ReadError> {
-        let read = work::read(core, |work| work.calls());
+        let read = work::read(core, |hq| hq.calls());
         self.calls.get_fresh(CALLS_MAX_AGE, read).await
     }
 
     /// The messages to chairs.
     pub(super) async fn messages(&self, core: &Arc<Core>) -> Result<Arc<Messages>, ReadError> {
-        let read = work::read(core, |work| work.messages());
+        let read = work::read(core, |hq| hq.messages());
         self.messages.get_fresh(CALLS_MAX_AGE, read).await
     }
 
     /// The chairs by county, and the cards by role.
     pub(crate) async fn headcount(&self, core: &Arc<Core>) -> Result<Arc<Headcount>, ReadError> {
-        let read = work::read(core, |work| work.headcount());
+        let read = work::read(core, |hq| hq.headcount());
         self.headcount.get_fresh(QUEUES_MAX_AGE, read).await
     }
 
     /// Every precinct with its chair.
     pub(super) async fn chairs(&self, core: &Arc<Core>) -> Result<Arc<ChairsOverview>, ReadError> {
-        let read = work::read(core, |work| {
+        let read = work::read(core, |hq| {
             Ok(ChairsOverview {
-                chairs: work.chairs()?,
-                messages: work.broadcasts()?,
+                chairs: hq.chairs()?,
+                messages: hq.broadcasts()?,
             })
         });
         self.chairs.get_fresh(QUEUES_MAX_AGE, read).await
