@@ -20,8 +20,8 @@ use super::{early_report, sheet_file};
 use crate::cli::shared::prompts::{self, Terminal};
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
-    Exit, Failure, Outcome, Output, Signers, SigningSession, current_report, describe, evidence,
-    remarks, signers, warn,
+    Exit, Failure, OrFail, Outcome, Output, Signers, SigningSession, current_report, describe,
+    evidence, remarks, signers, warn,
 };
 
 const SECRETARY_ADVICE: &str = "use `tally attest` for the secretary's own record of the sheet";
@@ -149,7 +149,8 @@ impl ReportSession {
             return Ok(None);
         }
         let mut other_report = None;
-        for entry in self.session.outbox.list()? {
+        let entries = self.session.outbox.list();
+        for entry in entries.or_fail(Exit::Failed, "cannot read the outbox")? {
             let Some((note, submission)) = self.own_report(&entry.note) else {
                 continue;
             };
