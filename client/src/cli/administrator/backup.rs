@@ -169,13 +169,10 @@ fn verify_unpacked(
     if let Some(fingerprint) = trust::expected_fingerprint(trust)?
         && !fingerprint.matches(&inventory.genesis)
     {
-        return Err(Failure::invalid(format!("`{}` belongs to another election", file.display()),
-        )
-        .why(format!(
-            "its fingerprint is {}, the one given is {fingerprint}",
-            Fingerprint::of(inventory.genesis),
-        ))
-        .advise(
+        let what = format!("`{}` belongs to another election", file.display());
+        let actual = Fingerprint::of(inventory.genesis);
+        let why = format!("its fingerprint is {actual}, the one given is {fingerprint}");
+        return Err(Failure::invalid(what).why(why).advise(
             "take the backup of this election; a rehearsal and the live election have different fingerprints",
         ));
     }

@@ -227,12 +227,13 @@ fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> Outcome<()> {
     match &manifest.recovered {
         Some(recovered) if recovered.root != root_of(leaves) => {
             let (signed_size, size) = (recovered.size, leaves.len());
-            Err(Failure::invalid("this is not the copy that the authority has signed",
-            )
-            .why(format!(
+            let what = "this is not the copy that the authority has signed";
+            let why = format!(
                 "that copy has {signed_size} leaves; this one has {size}, and another root"
+            );
+            Err(Failure::invalid(what).why(why).advise(
+                "nothing was sent; give --from the folder that `tally recover manifest` got",
             ))
-            .advise("nothing was sent; give --from the folder that `tally recover manifest` got"))
         }
         _ => Ok(()),
     }

@@ -101,7 +101,13 @@ impl Trace {
             save(folder, &wire, &lookup)?;
             output.say(&format!("saved in {}", folder.display()));
         }
-        let is_invalid = matches!(receipt_state, ReceiptState::Invalid { .. });
+        let exit = match &receipt_state {
+            ReceiptState::Invalid { .. } => Exit::Invalid,
+            ReceiptState::NoCurrentReport
+            | ReceiptState::Pending
+            | ReceiptState::NotVerified
+            | ReceiptState::Verified { .. } => Exit::Done,
+        };
         let trace = TracedUnit {
             // Units without a report also have a row.
             unit: wire.result.take().unwrap_or_default(),
@@ -114,7 +120,7 @@ impl Trace {
         output.result("tally.trace/v1", &trace, || {
             trace.to_text(election, wording)
         })?;
-        Ok(Exit::Invalid.unless(!is_invalid))
+        Ok(exit)
     }
 
     async fn fetch(

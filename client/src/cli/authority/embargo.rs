@@ -192,12 +192,12 @@ pub(super) fn in_words(rules: &Rules) -> Option<String> {
 pub(crate) fn check_time(rules: &Rules, opens: UnixSeconds) -> Outcome<()> {
     match rules.embargo() {
         Some(time) if Moment::of_local(time).is_none_or(|release| release.unix() < opens.get()) => {
-            Err(Failure::usage("the embargo is planned to end before the election opens",
-            )
-            .why(format!(
+            let what = "the embargo is planned to end before the election opens";
+            let why = format!(
                 "the rules have `first-results {time}`, which cannot change once they are signed"
-            ))
-            .advise(format!("{TIME_ADVICE}, or --no-embargo")))
+            );
+            let advice = format!("{TIME_ADVICE}, or --no-embargo");
+            Err(Failure::usage(what).why(why).advise(advice))
         }
         Some(_) | None => Ok(()),
     }

@@ -29,13 +29,10 @@ pub(super) fn check_unchanged(previous: &Manifest, rules: Hash, roster: Hash) ->
     } else {
         return Ok(());
     };
-    Err(Failure::usage(format!("a later version cannot change the {file}"),
-    )
-    .why_each(remedies)
-    .why(format!(
-        "any other change of the {file} needs a new election, with new cards"
-    ))
-    .advise(format!(
+    let what = format!("a later version cannot change the {file}");
+    let why = format!("any other change of the {file} needs a new election, with new cards");
+    let failure = Failure::usage(what).why_each(remedies).why(why);
+    Err(failure.advise(format!(
         "copy `{file}.txt` from the bundle over the edited file, then use one of these commands"
     )))
 }

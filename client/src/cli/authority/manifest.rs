@@ -35,9 +35,10 @@ pub(super) fn read_manifest(file: &Path) -> Outcome<ManifestFile> {
 /// Parses a manifest by the rules that every node applies.
 pub(super) fn parse_manifest(text: &str, file: &Path) -> Outcome<Manifest> {
     let invalid = || {
-        Failure::invalid(format!("`{}` is not a valid manifest", file.display()),
+        Failure::invalid(format!("`{}` is not a valid manifest", file.display())).advise(
+            "nothing was signed; write the text again with `tally election new` or \
+             `tally election next`",
         )
-        .advise("nothing was signed; write the text again with `tally election new` or `tally election next`")
     };
     let leaf = Leaf::parse_text(text).map_err(|error| invalid().because(&error))?;
     leaf.manifest()

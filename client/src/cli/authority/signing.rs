@@ -23,12 +23,12 @@ fn check_signed(governing_version: &Manifest, input: &ManifestFile) -> Outcome<(
         let mut keys = governing_version.keys_of(Role::Authority);
         let key = keys.find(|key| key.claims(line));
         if !key.is_some_and(|key| key.verifies(&input.text, line)) {
-            return Err(Failure::invalid(format!(
-                    "the signature by `{}` is not a valid signature of the authority",
-                    line.name
-                ),
-            )
-            .advise("the text was changed, or somebody else signed it; begin again with the unsigned text"));
+            let name = &line.name;
+            let what =
+                format!("the signature by `{name}` is not a valid signature of the authority");
+            return Err(Failure::invalid(what).advise(
+                "the text was changed, or somebody else signed it; begin again with the unsigned text",
+            ));
         }
     }
     Ok(())

@@ -231,15 +231,14 @@ impl MissingNote {
 
 /// Checks that two copies of a log begin with the same leaves.
 fn check_same_prefix(leaves: &[Vec<u8>], other: &[Vec<u8>], folder: &Path) -> Outcome<()> {
-    match leaves.iter().zip(other).position(|(one, two)| one != two) {
-        None => Ok(()),
-        Some(index) => Err(Failure::invalid(format!(
-                "leaf {index} differs between `{}` and the copy",
-                folder.display()
-            ),
-        )
-        .advise("check both with `tally log verify`, and keep both: two cosigned histories are evidence")),
-    }
+    let Some(index) = leaves.iter().zip(other).position(|(one, two)| one != two) else {
+        return Ok(());
+    };
+    let folder = folder.display();
+    let what = format!("leaf {index} differs between `{folder}` and the copy");
+    Err(Failure::invalid(what).advise(
+        "check both with `tally log verify`, and keep both: two cosigned histories are evidence",
+    ))
 }
 
 /// The size of a witness's last checkpoint, if a key of the election cosigned it.
@@ -371,10 +370,10 @@ fn check_receipts(leaves: &[Vec<u8>], receipts: &[Receipt]) -> Outcome<()> {
         let position = usize::try_from(index).unwrap_or(usize::MAX);
         let leaf = leaves.get(position);
         if leaf.is_some_and(|leaf| leaf_hash(leaf) != receipt.leaf_hash()) {
-            return Err(Failure::invalid(format!("leaf {index} of the copy differs from the one that a receipt proves"),
-            )
-            .why(format!("the receipt's code is {}", receipt.code()))
-            .advise(
+            let what =
+                format!("leaf {index} of the copy differs from the one that a receipt proves");
+            let why = format!("the receipt's code is {}", receipt.code());
+            return Err(Failure::invalid(what).why(why).advise(
                 "if machines were restored from snapshots, the log has two histories: leave out --receipts here, \
                  and follow ops/runbooks/TallyLogLost.md; otherwise this copy was changed, so use another one",
             ));

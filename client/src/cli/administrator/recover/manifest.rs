@@ -239,11 +239,10 @@ fn read_line(file: &Path) -> Outcome<NodeLine> {
     let line = line.strip_prefix("node ").unwrap_or(line);
     // Unlike a plan, this file must have the ordinal in plain digits.
     let ordinal = line.split(' ').next().and_then(caucus::parse_number);
-    ordinal
-        .and_then(|_| plan::parse_node_line(line))
-        .ok_or_else(|| {
-let what = format!("`{}` is not a node's line", file.display());
-let advice = "it is `<ordinal> <id> <log vkey> <cosigner vkey>`, as `tally node keygen` printed it";
-            Failure::usage(what).advise(advice)
-        })
+    let node = ordinal.and_then(|_| plan::parse_node_line(line));
+    node.ok_or_else(|| {
+        Failure::usage(format!("`{}` is not a node's line", file.display())).advise(
+            "it is `<ordinal> <id> <log vkey> <cosigner vkey>`, as `tally node keygen` printed it",
+        )
+    })
 }

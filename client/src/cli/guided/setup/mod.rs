@@ -132,9 +132,8 @@ impl Setup {
     fn expect_passphrase(&self, output: Output, owner: &str) -> Outcome<Passphrases> {
         let source = self.passphrase_of(owner);
         if source.files.is_empty() && !output.can_ask() {
-            return Err(Failure::usage(format!("the passphrase of `{owner}` is needed"),
-            )
-            .advise(format!(
+            let what = format!("the passphrase of `{owner}` is needed");
+            return Err(Failure::usage(what).advise(format!(
                 "run the command at a terminal, or give --passphrases DIR with the file DIR/{owner}"
             )));
         }
