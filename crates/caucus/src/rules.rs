@@ -220,7 +220,7 @@ impl Rules {
     #[must_use]
     pub fn with_partial(self, is_partial: impl Fn(&Self) -> bool) -> Self {
         self.with_settings(|part, settings| {
-            settings.method = settings.method.with_partial(is_partial(part))
+            settings.method = settings.method.with_partial(is_partial(part));
         })
     }
 

@@ -82,7 +82,7 @@ impl Plan {
                 }
             }
             Channel::Call => {
-                actions.extend(unit_plan.player.as_ref().map(Action::Call).map(at_once))
+                actions.extend(unit_plan.player.as_ref().map(Action::Call).map(at_once));
             }
             Channel::Nothing => actions.push(at_once(Action::Silence)),
             Channel::Photograph => {}

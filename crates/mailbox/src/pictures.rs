@@ -33,7 +33,7 @@ const MAX_ICON_SIDE: u32 = 100;
 /// The pictures of a message, before it is decided which are shown.
 #[derive(Debug)]
 pub(super) struct Pictures {
-    pictures: Vec<Picture>,
+    decoded: Vec<Picture>,
     /// One sentence for each file that is not shown, with the reason.
     remarks: Vec<String>,
     started: Instant,
@@ -60,7 +60,7 @@ impl Picture {
 impl Pictures {
     pub(super) fn new() -> Self {
         Self {
-            pictures: Vec::new(),
+            decoded: Vec::new(),
             remarks: Vec::new(),
             started: Instant::now(),
         }
@@ -103,9 +103,9 @@ impl Pictures {
     }
 
     fn add_picture(&mut self, name: &str, bytes: Vec<u8>, (width, height): (u32, u32)) {
-        let is_known = self.pictures.iter().any(|picture| picture.bytes == bytes);
+        let is_known = self.decoded.iter().any(|picture| picture.bytes == bytes);
         if width.max(height) >= MAX_ICON_SIDE && !is_known {
-            self.pictures.push(Picture {
+            self.decoded.push(Picture {
                 name: name.to_owned(),
                 bytes,
                 width,
@@ -123,7 +123,7 @@ impl Pictures {
     /// The pictures that are shown, as JPEG files, and the remarks on the others. Small pictures are
     /// shown only if there are no others, because then they are what the sender meant.
     pub(super) fn select(mut self) -> (Vec<(MailedImage, Vec<u8>)>, Vec<String>) {
-        let (small, large): (Vec<Picture>, Vec<Picture>) = std::mem::take(&mut self.pictures)
+        let (small, large): (Vec<Picture>, Vec<Picture>) = std::mem::take(&mut self.decoded)
             .into_iter()
             .partition(Picture::is_small);
         let (eligible, left_out) = if large.is_empty() {

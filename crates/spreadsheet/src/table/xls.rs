@@ -99,7 +99,7 @@ impl WorkbookGlobals {
                 SHEET => globals.sheets.push(read_u32(body, 0)),
                 STYLE => globals.styles.push(read_u16(body, 2)),
                 FORMAT => {
-                    globals.add_format(read_u16(body, 0), bytes_from(body, format_code_offset))
+                    globals.add_format(read_u16(body, 0), bytes_from(body, format_code_offset));
                 }
                 STRINGS => strings = vec![bytes_from(body, 8)],
                 CONTINUE if continued_kind == STRINGS => {
